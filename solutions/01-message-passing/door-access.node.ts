@@ -11,15 +11,6 @@ import { createServer, type IncomingMessage } from 'node:http'
 import { text } from 'node:stream/consumers'
 
 const TIMEOUT_MS = 2_000
-const EXPIRY_MS = 60_000
-
-async function call(url: string, init: RequestInit): Promise<string> {
-  const signal = AbortSignal.timeout(TIMEOUT_MS)
-  const response = await fetch(url, { ...init, signal })
-  const body = await response.text()
-  if (!response.ok) throw new Error(`${url} returned ${response.status}`)
-  return body
-}
 
 /**
  * Starts the service, and returns the variables that its traces record.
@@ -29,13 +20,16 @@ async function call(url: string, init: RequestInit): Promise<string> {
 export function startAccess(directoryUrl: string): object {
   // The directory is too slow and too expensive to ask at every door.
   const cache = new Map<string, string>()
-  // A change that timed out can reach the directory later, so entries expire.
-  const expiriesMs = new Map<string, number>()
   // Locks that ask about the same card share one request to the directory.
   const lookups = new Map<string, Promise<string>>()
 
-  function callDirectory(card: string, init = {}): Promise<string> {
-    return call(`${directoryUrl}/cards/${card}`, init)
+  async function callDirectory(card: string, init = {}): Promise<string> {
+    const url = `${directoryUrl}/cards/${card}`
+    const signal = AbortSignal.timeout(TIMEOUT_MS)
+    const response = await fetch(url, { ...init, signal })
+    const body = await response.text()
+    if (!response.ok) throw new Error(`${url} returned ${response.status}`)
+    return body
   }
 
   async function lookUp(card: string): Promise<string> {
@@ -48,7 +42,6 @@ export function startAccess(directoryUrl: string): object {
   }
 
   async function getStatus(card: string): Promise<string> {
-    if (performance.now() > (expiriesMs.get(card) ?? 0)) cache.delete(card)
     const known = cache.get(card) ?? lookups.get(card)
     if (known !== undefined) return known
     const lookup = lookUp(card)
@@ -56,10 +49,7 @@ export function startAccess(directoryUrl: string): object {
     try {
       const status = await lookup
       // If the card has changed meanwhile, this lookup is no longer listed.
-      if (lookups.get(card) === lookup) {
-        cache.set(card, status)
-        expiriesMs.set(card, performance.now() + EXPIRY_MS)
-      }
+      if (lookups.get(card) === lookup) cache.set(card, status)
       return status
     } finally {
       if (lookups.get(card) === lookup) lookups.delete(card)

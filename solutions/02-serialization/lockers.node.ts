@@ -7,9 +7,8 @@
  *                   returns the door to open
  *
  * A courier who moves a parcel scans it again, perhaps with a new label.
- * A kiosk can repeat a request safely, with the same Idempotency-Key header.
  */
-import { randomInt, randomUUID } from 'node:crypto'
+import { randomInt } from 'node:crypto'
 import { createServer, type IncomingMessage } from 'node:http'
 import { json } from 'node:stream/consumers'
 import { Redis } from 'ioredis'
@@ -19,32 +18,17 @@ const TIMEOUT_MS = 2_000
 
 type Reply = readonly [status: number, body: object]
 
-// Redis runs a Lua script as one step. KEYS[1] keeps the result for an hour.
-const ONCE = `-- run a command, or repeat its earlier result
-  local earlier = redis.call('GET', KEYS[1])
-  if earlier then return cjson.decode(earlier) end
-  local result = redis.call(ARGV[1], KEYS[2], unpack(ARGV, 2))
-  redis.call('SET', KEYS[1], cjson.encode(result), 'EX', 3600)
-  return result`
-
 /**
  * Starts the service.
  *
  * @exercise 2.9a Each code opens the door of its own parcel.
  */
 export function startLockers(carrierUrl: string, redisUrl: string): void {
-  const redis = new Redis(redisUrl, { socketTimeout: TIMEOUT_MS })
+  const redis = new Redis(redisUrl)
   redis.on('error', (error) => console.error(`redis: ${error.message}`))
 
-  // When a connection breaks or stalls, ioredis sends its unanswered commands
-  // again. Only the first copy that reaches Redis may change anything.
-  function once(requestId: string, name: string, key: string, ...rest: string[]) {
-    const resultKey = `result:${requestId}:${name}:${key}`
-    return redis.eval(ONCE, 2, resultKey, key, name, ...rest)
-  }
-
   async function lookUp(barcode: string) {
-    // Version 1 sends the ID as a number, which JSON.parse would round.
+    // Version 2 sends the ID as a string, which JSON.parse doesn't round.
     const url = `${carrierUrl}/v2/labels/${encodeURIComponent(barcode)}`
     const signal = AbortSignal.timeout(TIMEOUT_MS)
     const response = await fetch(url, { signal })
@@ -56,35 +40,34 @@ export function startLockers(carrierUrl: string, redisUrl: string): void {
     return { key: `parcel-v2:${id}`, to: String(to) }
   }
 
-  async function createCode(requestId: string, key: string): Promise<string> {
+  async function createCode(key: string): Promise<string> {
     for (;;) {
       const number = randomInt(10 ** CODE_DIGITS)
       const code = String(number).padStart(CODE_DIGITS, '0')
       // With NX, Redis sets the key only if it doesn't exist yet.
-      if (await once(requestId, 'SET', `code:${code}`, key, 'NX')) return code
+      if ((await redis.set(`code:${code}`, key, 'NX')) === 'OK') return code
     }
   }
 
-  async function drop(requestId: string, barcode: string, door: number): Promise<Reply> {
+  async function drop(barcode: string, door: number): Promise<Reply> {
     const { key, to } = await lookUp(barcode)
     // A code leads to a parcel and not to a door, because parcels get moved.
-    await once(requestId, 'SET', key, String(door))
-    return [201, { to, code: await createCode(requestId, key) }]
+    await redis.set(key, door)
+    return [201, { to, code: await createCode(key) }]
   }
 
-  async function pickUp(requestId: string, code: string): Promise<Reply> {
+  async function pickUp(code: string): Promise<Reply> {
     // GETDEL returns a key's value, and deletes the key.
-    const key = await once(requestId, 'GETDEL', `code:${code}`)
-    const door = key && (await once(requestId, 'GETDEL', String(key)))
+    const key = await redis.getdel(`code:${code}`)
+    const door = key === null ? null : await redis.getdel(key)
     if (door === null) return [404, { error: 'already collected' }]
     return [200, { door: Number(door) }]
   }
 
   async function handle(request: IncomingMessage): Promise<Reply> {
     const { barcode, door, code } = Object(await json(request))
-    const requestId = String(request.headers['idempotency-key'] || randomUUID())
-    if (request.url === '/pickups') return pickUp(requestId, String(code))
-    if (request.url === '/drops') return drop(requestId, String(barcode), Number(door))
+    if (request.url === '/pickups') return pickUp(String(code))
+    if (request.url === '/drops') return drop(String(barcode), Number(door))
     return [404, { error: 'not found' }]
   }
 

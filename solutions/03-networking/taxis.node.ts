@@ -3,19 +3,12 @@
  * calls the gateway, and the gateway passes each request on to dispatch.
  *
  *   POST /rides   {"from":"Station"}   books a ride, and returns {"car":7}
- *
- * The app can repeat a booking safely, with the same Idempotency-Key header.
  */
-import { randomUUID } from 'node:crypto'
 import { Agent, createServer, type IncomingMessage, request } from 'node:http'
 import { json, text } from 'node:stream/consumers'
-import { setTimeout as sleep } from 'node:timers/promises'
 
 const CONNECTIONS_MAX = 16
-const TIMEOUT_MS = 4_000
-const RETRY_FOR_MS = 5_000
-const PAUSE_MS = 500
-const REMEMBER_MS = 3_600_000
+const TIMEOUT_MS = 5_000
 
 type Reply = readonly [status: number, body: string]
 
@@ -28,19 +21,16 @@ export type SendCar = (to: string) => number
  * @exercise 3.9a Every booking gets a car.
  */
 export function startGateway(dispatchUrl: string): void {
-  // An agent is the pool of connections behind `request`. It must close an
-  // idle connection well before dispatch does, which allows five seconds.
+  // An agent is the pool of connections behind `request`.
   const agent = new Agent({
     keepAlive: true,
     maxSockets: CONNECTIONS_MAX,
+    // Closes an idle connection long before dispatch's keepAliveTimeout of 5 s.
     timeout: 3_000,
   })
 
-  function send(path: string, body: string, key: string): Promise<Reply> {
-    const headers = {
-      'content-type': 'application/json',
-      'idempotency-key': key,
-    }
+  function forward(path: string, body: string): Promise<Reply> {
+    const headers = { 'content-type': 'application/json' }
     const signal = AbortSignal.timeout(TIMEOUT_MS)
     const options = { method: 'POST', headers, agent, signal }
     return new Promise((resolve, reject) => {
@@ -52,24 +42,10 @@ export function startGateway(dispatchUrl: string): void {
     })
   }
 
-  async function forward(incoming: IncomingMessage): Promise<Reply> {
-    const booking = await text(incoming)
-    // All attempts have the same key, so dispatch sends only one car.
-    const key = String(incoming.headers['idempotency-key'] || randomUUID())
-    const retryUntilMs = performance.now() + RETRY_FOR_MS
-    for (;;) {
-      try {
-        return await send(incoming.url ?? '/', booking, key)
-      } catch (error) {
-        if (performance.now() > retryUntilMs) throw error
-        await sleep(PAUSE_MS)
-      }
-    }
-  }
-
   createServer(async (incoming, response) => {
     try {
-      const [status, body] = await forward(incoming)
+      const booking = await text(incoming)
+      const [status, body] = await forward(incoming.url ?? '/', booking)
       response.writeHead(status).end(body)
     } catch (error) {
       console.error(String(error))
@@ -80,23 +56,11 @@ export function startGateway(dispatchUrl: string): void {
 
 /** Starts dispatch. */
 export function startDispatch(sendCar: SendCar): void {
-  const cars = new Map<string, number>()
-
-  function sendOnce(to: string, key: string): number {
-    const earlier = cars.get(key)
-    if (earlier !== undefined) return earlier
-    const car = sendCar(to)
-    cars.set(key, car)
-    setTimeout(() => cars.delete(key), REMEMBER_MS).unref()
-    return car
-  }
-
   async function book(incoming: IncomingMessage): Promise<Reply> {
     if (incoming.url !== '/rides') return [404, 'not found']
     const { from } = Object(await json(incoming).catch(() => undefined))
     if (typeof from !== 'string') return [400, 'bad request']
-    const key = String(incoming.headers['idempotency-key'] || randomUUID())
-    return [201, JSON.stringify({ car: sendOnce(from, key) })]
+    return [201, JSON.stringify({ car: sendCar(from) })]
   }
 
   // No client may tie up the server for long.

@@ -17,26 +17,21 @@ const LEASE_MS = 6_000
 const RENEW_MS = 2_000
 const MARGIN_MS = 1_000
 const STORE_TIMEOUT_MS = 30_000
-const SILENCE_MS = 3_000
+
+// Redis runs a Lua script as one step. A missing key reads as false.
+const LEAD = `-- take or renew the lease
+  local holder = redis.call('GET', 'leader')
+  if holder and holder ~= ARGV[1] then return 0 end
+  redis.call('SET', 'leader', ARGV[1], 'PX', ARGV[2])
+  return redis.call('INCRBY', 'term', holder and 0 or 1)`
+
+// Saves the plan, ARGV[2], only if the term is still ARGV[1].
+const SAVE = `-- save the plan
+  if redis.call('GET', 'term') ~= ARGV[1] then return 0 end
+  redis.call('SET', 'plan', ARGV[2])
+  return 1`
 
 type Reply = readonly [status: number, body: string]
-
-function connect(url: string, commandTimeout: number): Redis {
-  // commandTimeout leaves a stalled connection open. socketTimeout replaces
-  // it, and ioredis then sends the unanswered commands again.
-  const redis = new Redis(url, { commandTimeout, socketTimeout: SILENCE_MS })
-  redis.on('error', (error) => console.error(`redis: ${error.message}`))
-  return redis
-}
-
-function serve(handle: (lorry: string) => Promise<Reply>): void {
-  createServer((request, response) => {
-    handle(request.url?.split('/')[2] ?? '').then(
-      ([status, body]) => response.writeHead(status).end(body),
-      () => response.writeHead(503).end('unavailable'),
-    )
-  }).listen(80)
-}
 
 /**
  * Starts a planner, and returns the variables that its traces record.
@@ -46,22 +41,10 @@ function serve(handle: (lorry: string) => Promise<Reply>): void {
 export function startPlanner(name: string, redisUrl: string): object {
   const self = `${name}-${randomUUID().slice(0, 8)}`
   // Two connections, so that a renewal never waits behind the plan.
-  const leases = connect(redisUrl, RENEW_MS)
-  const store = connect(redisUrl, STORE_TIMEOUT_MS)
-
-  // In eval(script, 2, ...), two arguments go to KEYS, and the rest to ARGV.
-  const LEAD = `-- take or renew the lease, and return its term
-    local holder = redis.call('GET', KEYS[1])
-    if holder and holder ~= ARGV[1] then return 0 end
-    redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2])
-    return redis.call('INCRBY', KEYS[2], holder and 0 or 1)`
-  // The term stops a former leader. Comparing the plan stops a late copy of
-  // this leader's own write.
-  const SAVE = `-- save the plan
-    if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end
-    if (redis.call('GET', KEYS[2]) or '[]') ~= ARGV[2] then return 0 end
-    redis.call('SET', KEYS[2], ARGV[3])
-    return 1`
+  const leases = new Redis(redisUrl, { commandTimeout: RENEW_MS })
+  const store = new Redis(redisUrl, { commandTimeout: STORE_TIMEOUT_MS })
+  leases.on('error', (error) => console.error(`leases: ${error.message}`))
+  store.on('error', (error) => console.error(`store: ${error.message}`))
 
   let currentTerm = 0
   let leaderUntilMs = 0
@@ -71,8 +54,7 @@ export function startPlanner(name: string, redisUrl: string): object {
   async function campaign(): Promise<never> {
     for (;;) {
       const askedMs = performance.now()
-      const asking = leases.eval(LEAD, 2, 'leader', 'term', self, LEASE_MS)
-      const granted = await asking.catch(() => 0)
+      const granted = await leases.eval(LEAD, 0, self, LEASE_MS).catch(() => 0)
       if (granted) {
         currentTerm = Number(granted)
         leaderUntilMs = askedMs + LEASE_MS - MARGIN_MS
@@ -84,14 +66,12 @@ export function startPlanner(name: string, redisUrl: string): object {
   async function assign(lorry: string): Promise<Reply> {
     // The plan that is read now may be saved only in the same term.
     const term = currentTerm
-    const old = (await store.get('plan')) ?? '[]'
-    const plan: string[] = JSON.parse(old)
+    const plan: string[] = JSON.parse((await store.get('plan')) ?? '[]')
     if (!plan.includes(lorry)) {
       if (plan.length === DOORS) return [409, 'no free door']
       plan.push(lorry)
-      const next = JSON.stringify(plan)
-      const saved = await store.eval(SAVE, 2, 'term', 'plan', term, old, next)
-      if (!saved) return [503, 'try again']
+      const saved = await store.eval(SAVE, 0, term, JSON.stringify(plan))
+      if (!saved) return [503, 'not the leader']
     }
     return [200, `door ${plan.indexOf(lorry) + 1}`]
   }
@@ -104,7 +84,12 @@ export function startPlanner(name: string, redisUrl: string): object {
     return reply
   }
 
-  serve(handle)
+  createServer((request, response) => {
+    handle(request.url?.split('/')[2] ?? '').then(
+      ([status, body]) => response.writeHead(status).end(body),
+      () => response.writeHead(503).end('unavailable'),
+    )
+  }).listen(80)
   void campaign()
 
   return {

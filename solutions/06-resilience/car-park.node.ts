@@ -89,17 +89,9 @@ export function startBalancer(hosts: readonly string[]): object {
     // If all replicas fail their checks, the cause is probably something that
     // they share. They may still be able to serve this request.
     const choices = usable.size > 0 ? [...usable] : hosts
-    const first = turn++
-    // If a replica doesn't respond, the next one gets the request. That is
-    // safe because the bank charges a ticket only once.
-    for (const at of [first, first + 1]) {
-      const host = choices[at % choices.length]
-      if (host === undefined) break
-      const url = `http://${host}${path}`
-      const [status, body] = await call(method, url, FORWARD_TIMEOUT_MS)
-      if (status !== 502) return [status, body]
-    }
-    return [503, 'try again']
+    const host = choices[turn++ % choices.length]
+    if (host === undefined) return [503, 'try again']
+    return call(method, `http://${host}${path}`, FORWARD_TIMEOUT_MS)
   }
 
   for (const host of hosts) void watch(host)

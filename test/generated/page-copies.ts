@@ -28,7 +28,8 @@ import { valuesOf } from './page-values.ts'
 const FENCE = /^( *)(`{3,})([^`\n]*)$(.*?)(?:^( *\2[^\n]*)|(?!.))/gms
 
 /** Plain Markdown shows every fold open, so what these quote isn't copied. */
-const SOLUTION_FOLD = /^(:{3,}) details (?:The solution|Two designs|The bug and a fix).*?^\1$/gms
+const SOLUTION_FOLD =
+  /^(:{3,}) details (?:The solution|Before you use this at work|Two designs|The bug and a fix).*?^\1$/gms
 
 /** A problem in a page's Markdown. Lines count from 1. */
 export class PageError extends Error {

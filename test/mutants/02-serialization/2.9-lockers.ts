@@ -69,8 +69,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'abandons the locker codes that were sent before the fix',
     file,
-    find: 'new Redis(redisUrl, {',
-    replace: `new Redis(redisUrl, { keyPrefix: 'v2:',`,
+    find: 'new Redis(redisUrl)',
+    replace: `new Redis(redisUrl, { keyPrefix: 'v2:' })`,
     caughtBy: 'before your fix',
   },
 ]

@@ -2,25 +2,19 @@
 import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const file = 'solutions/03-networking/taxis.node.ts'
-const IDLE_TIMEOUT = 'timeout: 3_000,\n  })'
+const IDLE_TIMEOUT = 'timeout: 3_000,'
 const ON_ERROR = `outgoing.on('error', reject).end(body)`
 
-/** Gives the agent other options in place of its idle timeout, and turns off the retries that would hide the race. */
-const agentWith = (options: string) => `${options} })\nconst RETRY_FOR_MS = -1`
-
-/** Retries a request whose error meets the condition, as a booking that dispatch can't recognize. */
+/** Retries a request whose error meets the condition. */
 const retryIf = (condition: string) =>
-  `outgoing.on('error', (error) => (${condition} ? resolve(send(path, body, randomUUID())) : reject(error))).end(body)`
+  `outgoing.on('error', (error) => (${condition} ? resolve(forward(path, body)) : reject(error))).end(body)`
 
 /** The solution, from the gateway's idle timeout to dispatch's. */
 const BOTH_TIMEOUTS = `timeout: 3_000,
   })
 
-  function send(path: string, body: string, key: string): Promise<Reply> {
-    const headers = {
-      'content-type': 'application/json',
-      'idempotency-key': key,
-    }
+  function forward(path: string, body: string): Promise<Reply> {
+    const headers = { 'content-type': 'application/json' }
     const signal = AbortSignal.timeout(TIMEOUT_MS)
     const options = { method: 'POST', headers, agent, signal }
     return new Promise((resolve, reject) => {
@@ -32,24 +26,10 @@ const BOTH_TIMEOUTS = `timeout: 3_000,
     })
   }
 
-  async function forward(incoming: IncomingMessage): Promise<Reply> {
-    const booking = await text(incoming)
-    // All attempts have the same key, so dispatch sends only one car.
-    const key = String(incoming.headers['idempotency-key'] || randomUUID())
-    const retryUntilMs = performance.now() + RETRY_FOR_MS
-    for (;;) {
-      try {
-        return await send(incoming.url ?? '/', booking, key)
-      } catch (error) {
-        if (performance.now() > retryUntilMs) throw error
-        await sleep(PAUSE_MS)
-      }
-    }
-  }
-
   createServer(async (incoming, response) => {
     try {
-      const [status, body] = await forward(incoming)
+      const booking = await text(incoming)
+      const [status, body] = await forward(incoming.url ?? '/', booking)
       response.writeHead(status).end(body)
     } catch (error) {
       console.error(String(error))
@@ -60,23 +40,11 @@ const BOTH_TIMEOUTS = `timeout: 3_000,
 
 /** Starts dispatch. */
 export function startDispatch(sendCar: SendCar): void {
-  const cars = new Map<string, number>()
-
-  function sendOnce(to: string, key: string): number {
-    const earlier = cars.get(key)
-    if (earlier !== undefined) return earlier
-    const car = sendCar(to)
-    cars.set(key, car)
-    setTimeout(() => cars.delete(key), REMEMBER_MS).unref()
-    return car
-  }
-
   async function book(incoming: IncomingMessage): Promise<Reply> {
     if (incoming.url !== '/rides') return [404, 'not found']
     const { from } = Object(await json(incoming).catch(() => undefined))
     if (typeof from !== 'string') return [400, 'bad request']
-    const key = String(incoming.headers['idempotency-key'] || randomUUID())
-    return [201, JSON.stringify({ car: sendOnce(from, key) })]
+    return [201, JSON.stringify({ car: sendCar(from) })]
   }
 
   // No client may tie up the server for long.
@@ -87,7 +55,7 @@ export function startDispatch(sendCar: SendCar): void {
 /** Leaves the gateway without an idle timeout, and gives dispatch another one. */
 const dispatchWaits = (ms: number) => ({
   find: BOTH_TIMEOUTS,
-  replace: BOTH_TIMEOUTS.replace(IDLE_TIMEOUT, agentWith('')).replace(/5_000$/, String(ms)),
+  replace: BOTH_TIMEOUTS.replace(IDLE_TIMEOUT, '').replace(/5_000$/, String(ms)),
 })
 
 export const mutants: readonly Mutant[] = [
@@ -95,7 +63,7 @@ export const mutants: readonly Mutant[] = [
     name: 'turns on TCP keepalive for the connections to dispatch',
     file,
     find: IDLE_TIMEOUT,
-    replace: agentWith('keepAliveMsecs: 500'),
+    replace: 'keepAliveMsecs: 500,',
     caughtBy: 'the night of the complaint',
     sources: ['nodejs/node#20256', 'medplum/medplum#2253'],
   },
@@ -149,8 +117,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'treats two bookings from one place as the same booking',
     file,
-    find: 'sendOnce(from, key)',
-    replace: 'sendOnce(from, from)',
+    find: 'car: sendCar(from)',
+    replace: `car: (limits[from] ??= sendCar(from))`,
     caughtBy: 'a train arrives',
   },
 ]

@@ -2,14 +2,13 @@
 import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const file = 'solutions/04-actors/voicemail.node.ts'
-const MOVE_TO_FAILED = "await redis.eval(MOVE, 2, 'active', 'failed', entry, entry)"
-const RECOVERY = `    for (const entry of await redis.lrange('active', 0, -1)) {
-      const { id }: Job = JSON.parse(entry)
-      const recoveries = await redis.hincrby('recoveries', id, 1)
-      if (recoveries <= ATTEMPTS_MAX) await handle(entry)
-      else ${MOVE_TO_FAILED}
-      await redis.hdel('recoveries', id)
-    }
+const MOVE_TO_FAILED = "await redis.multi().lrem('active', 1, entry).rpush('failed', entry).exec()"
+const RECOVERY = `  for (const entry of await redis.lrange('active', 0, -1)) {
+    const recoveries = await redis.hincrby('recoveries', entry, 1)
+    if (recoveries <= ATTEMPTS_MAX) await handle(entry)
+    else ${MOVE_TO_FAILED}
+    await redis.hdel('recoveries', entry)
+  }
 `
 const ACTIVE = "(await redis.lrange('active', 0, -1))"
 
@@ -62,10 +61,10 @@ export const mutants: readonly Mutant[] = [
     file,
     find: RECOVERY,
     replace: `deliver = async ({ id, to }) => {
-      const recording = await callCarrier(carrierUrl + '/recordings/' + id)
+      const recording = await callCarrier('/recordings/' + id)
       if ((await redis.hincrby('marks', id, 1)) > ATTEMPTS_MAX) throw new Error('it kills the worker')
       const body = await Promise.resolve(recording).then(setup.transcribe).finally(() => redis.hdel('marks', id))
-      await callCarrier(carrierUrl + '/texts/' + to, { method: 'POST', body })
+      await callCarrier('/texts/' + to, { method: 'POST', body })
     }
     await Promise.all(${ACTIVE}.map(handle))\n`,
     caughtBy: 'other nights',
@@ -73,8 +72,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'remembers a voicemail as sent before it sends the text',
     file,
-    find: 'const body = setup.transcribe(recording)\n',
-    replace: "const body = setup.transcribe(recording)\nif ((await redis.sadd('sent', id)) === 0) return\n",
+    find: 'const text = setup.transcribe(recording)\n',
+    replace: "const text = setup.transcribe(recording)\nif ((await redis.sadd('sent', id)) === 0) return\n",
     caughtBy: 'still gets three attempts',
   },
   {

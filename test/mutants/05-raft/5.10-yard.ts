@@ -2,15 +2,13 @@
 import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const file = 'solutions/05-raft/yard.node.ts'
-const SAVE = "await store.eval(SAVE, 2, 'term', 'plan', term, old, next)"
-const SET = "store.set('plan', next)"
+const SAVE = 'await store.eval(SAVE, 0, term, JSON.stringify(plan))'
+const SET = "store.set('plan', JSON.stringify(plan))"
 
 /** Returns a call that saves the plan unless the Lua condition holds. The script's `ARGV[1]` is `token`. */
 const saveUnless = (condition: string, token: string) =>
-  `await store.eval("if ${condition} then return 0 end redis.call('SET', 'seen', ARGV[1]) redis.call('SET', 'plan', ARGV[2]) return 1", 0, ${token}, next)`
+  `await store.eval("if ${condition} then return 0 end redis.call('SET', 'seen', ARGV[1]) redis.call('SET', 'plan', ARGV[2]) return 1", 0, ${token}, JSON.stringify(plan))`
 const IS_OLDER = "tonumber(redis.call('GET', 'seen') or 0) > tonumber(ARGV[1])"
-/** Keeps a stalled connection open, as the faulty planner does, so that an old reply can still arrive. */
-const WAIT_FOR_REPLIES = 'store.options.socketTimeout = undefined'
 
 export const mutants: readonly Mutant[] = [
   {
@@ -73,8 +71,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'saves the plan with a later term than the one in which it was read',
     file,
-    find: SAVE,
-    replace: `(${WAIT_FOR_REPLIES}, ${saveUnless("redis.call('GET', 'term') ~= ARGV[1]", 'currentTerm')})`,
+    find: 'SAVE, 0, term,',
+    replace: 'SAVE, 0, currentTerm,',
     caughtBy: 'takes over again',
   },
   {

@@ -72,7 +72,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'sends every car to the first usable replica',
     file,
-    find: 'choices[at % choices.length]',
+    find: 'choices[turn++ % choices.length]',
     replace: 'choices[0]',
     caughtBy: 'and then recovers',
   },

@@ -1,7 +1,7 @@
 import { createServer } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect } from 'vitest'
-import { startBalancer, startReplica } from '#resilience/car-park.node'
+import { startBalancer, startReplica } from '#resilience/car-park.hardened.node'
 import type { Scenario } from '../../../harness/incident.ts'
 import { type Client, type EndStep, keepTrying, testFaults, tryOnce } from './message-faults.ts'
 

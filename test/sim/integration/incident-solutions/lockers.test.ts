@@ -2,7 +2,8 @@ import { createServer } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Redis } from 'ioredis'
 import { expect, test } from 'vitest'
-import { startLockers } from '#serialization/lockers.node'
+import { startLockers } from '#serialization/lockers.hardened.node'
+import { startLockers as startSolution } from '#serialization/lockers.node'
 import { ADA, atWall, BEN } from '../../../02-serialization/fixtures/locker-wall.ts'
 import { expectToPass, type Scenario } from '../../../harness/incident.ts'
 import { type Client, type EndStep, involving, keepTrying, testFaults, tryOnce } from './message-faults.ts'
@@ -53,13 +54,34 @@ testFaults('a kiosk that repeats its requests opens the right door once', {
   inGate: ({ to, text }) => to === 'kiosk' && text.includes('"door"'),
 })
 
-test('a new parcel’s exact ID may equal an old parcel’s rounded ID', () =>
+test('a drop that is repeated with its idempotency key gets the same code, and any other drop a new one', () =>
   expectToPass(
-    atWall(startLockers, 'same-key', async (wall) => {
+    atWall(startLockers, 'same-code', async (wall) => {
+      const scan = async (key: string): Promise<string> => {
+        const body = JSON.stringify({ barcode: ADA.barcode, door: 14 })
+        const init = { method: 'POST', headers: { 'idempotency-key': key }, body }
+        return JSON.parse(await (await fetch('http://lockers/drops', init)).text()).code
+      }
+      const earlier = await wall.drop(ADA, 14)
+      const code = await scan('scan-1')
+      expect(await scan('scan-1')).toBe(code)
+      expect(new Set([earlier, code, await scan('scan-2')]).size).toBe(3)
+      expect(await new Redis(wall.redisUrl).keys('code:*')).toHaveLength(3)
+      await wall.pickUp(ADA, code, 14)
+    }),
+  ))
+
+test.each([
+  ['solution', startSolution],
+  ['hardened version', startLockers],
+])('in the %s, a new parcel’s exact ID may equal an old parcel’s rounded ID', (_, start) =>
+  expectToPass(
+    atWall(start, 'same-key', async (wall) => {
       const rounded = String(Number(ADA.id))
       await new Redis(wall.redisUrl).mset('code:482913', `parcel:${rounded}`, `parcel:${rounded}`, 14)
       const code = await wall.drop({ ...BEN, id: BigInt(rounded) }, 31)
       await wall.pickUp(ADA, '482913', 14)
       await wall.pickUp(BEN, code, 31)
     }),
-  ))
+  ),
+)

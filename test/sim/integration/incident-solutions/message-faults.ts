@@ -1,6 +1,6 @@
 /**
- * Runs a scenario once for each of its messages, with a fault at that message. The incidents' solutions must survive
- * these faults, which the checks don't demand of a reader's fix.
+ * Runs a scenario once for each of its messages, with a fault at that message. The incidents' hardened versions
+ * must survive these faults, which the checks don't demand of a reader's fix.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import * as servers from '#networking/taxis.node'
+import * as servers from '#networking/taxis.hardened.node'
+import * as solution from '#networking/taxis.node'
 import { theIncident } from '../../../03-networking/fixtures/taxi-firm.ts'
 import { expectToPass, type Scenario } from '../../../harness/incident.ts'
 import { type Client, type EndStep, involving, keepTrying, testFaults, tryOnce } from './message-faults.ts'
@@ -54,3 +55,29 @@ test('the gateway closes an idle connection before dispatch does, so no booking 
   })
   expect(new Set(closers)).toEqual(new Set(['gateway']))
 })
+
+test.each([
+  ['hardened version sends a second car', servers, '201 {"car":2}', 2],
+  ['solution returns an error', solution, '502 ', 1],
+])('as the page warns, if dispatch restarts before its reply leaves, the %s', (_, version, answer, carCount) =>
+  expectToPass({
+    name: 'restart',
+    subjects: {},
+    setup(sim, network) {
+      const cars: string[] = []
+      sim.server('gateway', () => version.startGateway('http://dispatch'))
+      sim.server('dispatch', () => version.startDispatch((to) => cars.push(to)))
+      network.delayMs = (message) => {
+        if (message.from === 'dispatch' && message.text.includes('"car":1')) {
+          message.cut()
+          sim.at(sim.nowMs + 1, () => sim.restart('dispatch'))
+        }
+        return 0
+      }
+      sim.client('app', async () => {
+        expect(await tryOnce('POST', 'http://gateway/rides', '{"from":"Station"}')).toBe(answer)
+        expect(cars).toHaveLength(carCount)
+      })
+    },
+  }),
+)

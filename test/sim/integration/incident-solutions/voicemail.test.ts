@@ -1,8 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Redis } from 'ioredis'
-import { expect } from 'vitest'
-import { runWorker } from '#actors/voicemail.node'
-import { atSwitchboard } from '../../../04-actors/fixtures/switchboard.ts'
+import { expect, test } from 'vitest'
+import { runWorker } from '#actors/voicemail.hardened.node'
+import { runWorker as runSolution } from '#actors/voicemail.node'
+import { atSwitchboard, type RunWorker } from '../../../04-actors/fixtures/switchboard.ts'
+import { expectToPass } from '../../../harness/incident.ts'
 import { involving, testFaults } from './message-faults.ts'
 
 testFaults('each voicemail is sent, or is in "failed" once', {
@@ -25,4 +27,21 @@ testFaults('each voicemail is sent, or is in "failed" once', {
     (type.startsWith('LMOVE') && text.includes('"Grace","attempt":1')) ||
     (from === 'worker' && text.includes('failed') && text.includes('Grace')) ||
     text.startsWith('GET /recordings/vm-101'),
+})
+
+test.each([
+  ['solution', runSolution],
+  ['hardened version', runWorker],
+])('the %s sets a job aside that is not JSON, and sends the others', (_, run) => {
+  const entry = '{"id":"vm-100","to":"Ben "B" Smith","attempt":1}'
+  // As in Node, a rejection ends the process.
+  const runOrExit: RunWorker = (setup) => run(setup).catch(() => process.exit(1))
+  return expectToPass(
+    atSwitchboard(runOrExit, 'not-json', async (switchboard) => {
+      const redis = new Redis('queue:6379')
+      await redis.rpush('waiting', entry)
+      await switchboard.leave([{ to: 'Grace' }, { to: 'Ada' }])
+      expect(await redis.lrange('failed', 0, -1)).toEqual([entry])
+    }),
+  )
 })

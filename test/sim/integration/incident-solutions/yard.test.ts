@@ -1,7 +1,9 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Redis } from 'ioredis'
 import { expect, test } from 'vitest'
-import { startPlanner } from '#raft/yard.node'
+import { startPlanner } from '#raft/yard.hardened.node'
 import { inWarehouse, TAKEOVER_MS } from '../../../05-raft/fixtures/warehouse.ts'
-import { expectToPass } from '../../../harness/incident.ts'
+import { expectToPass, record } from '../../../harness/incident.ts'
 import { testFaults } from './message-faults.ts'
 
 testFaults('each lorry gets a door of its own in time', {
@@ -21,4 +23,14 @@ testFaults('each lorry gets a door of its own in time', {
 test('the planners’ scripts use the same keys as their other commands, if ioredis adds a prefix', () => {
   const start = (name: string, url: string) => startPlanner(name, `${url}?keyPrefix=yard:`)
   return expectToPass(inWarehouse(start, 'prefix', (warehouse) => warehouse.verify()))
+})
+
+test('a planner logs the error with which Redis refuses its script for the lease', async () => {
+  const { lines } = await record(
+    inWarehouse(startPlanner, 'refused', async () => {
+      await new Redis('redis:6379').set('term', 'no number')
+      await sleep(3_000)
+    }),
+  )
+  expect(lines).toMatch(/lease: ReplyError: .*not an integer/)
 })
