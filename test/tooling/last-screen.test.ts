@@ -148,3 +148,10 @@ describe('the last screen of a challenge', () => {
     expect(formatEnding(failure, ['✓ level 3'], ['Failed: 2'], screen)).toEqual(['Failed: 2'])
   })
 })
+
+test.each(['npm run minikv next 3a.3', 'npm run check 2.8', 'npm run learn'])('wrapping never splits %s', (command) => {
+  for (let columns = 30; columns <= 70; columns++) {
+    const lines = wrap(`When you have read all of it, run ${command} and go on`, columns).split('\n')
+    expect(lines.filter((line) => line.includes(command) && line.length <= columns)).toHaveLength(1)
+  }
+})

@@ -1,6 +1,9 @@
 /** Word wrapping for terminal output. */
 import { stripVTControlCharacters } from 'node:util'
 
+/** A space, unless it is inside a command such as `npm run minikv next 3a.3`, which a reader would then copy in part. */
+const BREAK = /(?<!\bnpm(?= run )|\bnpm run) (?!(?<=\bnpm run minikv )[a-z]|(?<=\bnpm run (?:minikv )?[a-z]+ )\d)/
+
 /**
  * Wraps lines longer than `columns` (default: the terminal's width). Continuation lines keep the line's indentation, or
  * align with the text after its status mark. Fenced code is not wrapped, and by default nothing is if stdout is not a
@@ -19,7 +22,7 @@ export function wrap(text: string, columns: number = process.stdout.columns || N
 function wrapLine(line: string, columns: number): string {
   const indent = ' '.repeat(/^ *(?:[✓✗–] )?/.exec(stripVTControlCharacters(line))?.[0].length ?? 0)
   const lines: string[] = []
-  let [open = '', ...words] = line.split(' ')
+  let [open = '', ...words] = line.split(BREAK)
   for (const word of words) {
     const isBegun = stripVTControlCharacters(open).trim() !== ''
     if (isBegun && widthOf(`${open} ${word}`) > columns) {
