@@ -28,8 +28,7 @@ const LEAD = `-- take or renew the lease
 // Saves the plan, ARGV[2], only if the term is still ARGV[1].
 const SAVE = `-- save the plan
   if redis.call('GET', 'term') ~= ARGV[1] then return 0 end
-  redis.call('SET', 'plan', ARGV[2])
-  return 1`
+  return redis.call('SET', 'plan', ARGV[2])`
 
 type Reply = readonly [status: number, body: string]
 
