@@ -42,6 +42,7 @@ test("committed, edited and new files are formatted, but neither the release's n
   const { cwd, write, commit, read } = releasedBook()
   write('committed.ts', UNFORMATTED)
   write('package.json', manifest('1.1.0', '2.0.0'))
+  write('biome.json', STYLE.replace('"*.config.ts",', '"*.config.ts",\n        "other.ts",')) // an exception to a lint rule
   commit()
   rmSync(join(cwd, 'deleted.ts'))
   const ours = ['edited.ts', ...Array.from({ length: 300 }, (_, index) => `new-${index}.ts`)]
