@@ -106,7 +106,7 @@ async function timeChecks(reader: DrivenReader, address: string): Promise<number
   let runMs = 0
   for (const { mine, reference } of findExercise(readBook(root), '5.1').modules) {
     await reader.click('.editor [role=tab]', mine.split('/').at(-1))
-    await reader.click('.cm-activeLine')
+    await reader.click('.cm-activeLine', 'unimplemented')
     await reader.sees('.editor', /type error/) // TypeScript has loaded
     await sleep(PAUSE_MS)
     const isRunning = `document.querySelector('.checks.running')`

@@ -179,7 +179,7 @@ describe.for(BROWSERS)('on the built site in %s', ([, launch]) => {
     await reader.sees('.example-problem', 'Look for an endless loop')
   })
 
-  test('a check is stopped if it waits for ever, or yields for ever', SLOW, async (context) => {
+  test('a check is stopped if it waits forever, or yields forever', SLOW, async (context) => {
     const reader = await open(launch, builtFigures().address, context)
     const moreChecks = `
       import { test } from 'vitest'
@@ -222,22 +222,21 @@ describe('under npm start', () => {
       const reader = await visit('/01-message-passing/minikv.html', context)
       await reader.scrollTo('[data-step="1b.1"]')
       await reader.sees('.minikv-workspace .checks strong', '1b.1 waits for your code')
-      await reader.click('.cm-activeLine')
+      await reader.click('.cm-activeLine', 'TODO 1b.1')
       await reader.type(`${Key.end}${Key.enter}this.missing`)
       await seesUnderline(reader, 'missing')
       await reader.replaceCode(programAfter(root, '1b.1').get('channel.ts') ?? '')
       await reader.sees('.minikv-workspace .checks strong', '1b.1 pass')
     })
 
-    test('the playground of 5b.5 repairs a log after the reader reconnects its nodes', SLOW, async (context) => {
+    test('the playground of 5b.5 shows a wrong reply after the reader reconnects its nodes', SLOW, async (context) => {
       await startAt('5b.6')
       const reader = await visit('/05-raft/minikv-repair.html', context)
       const playground = '[data-playground="5b.5"]'
       await reader.scrollTo(playground)
       await reader.click(`${playground} button`, 'Do it yourself')
       await reader.click(`${playground} [aria-busy="false"] button`, 'Reconnect')
-      await reader.click(`${playground} button`, 'Every message, and the clock')
-      await reader.sees(`${playground} .playground-key-events`, 'The logs are now equal')
+      await reader.sees(`${playground} .figure-sentence`, /answers SET x 2 with OK/)
       await reader.scrollTo(`${playground} .playground-picture`)
     })
 
