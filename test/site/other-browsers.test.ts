@@ -62,7 +62,9 @@ async function editScene(reader: DrivenReader): Promise<void> {
   await reader.type(Key.enter, Key.control)
   await reader.sees('.scene-whose', 'drawn from your edit')
   await reader.sees('.scene-action', 'Pause')
-  await reader.sees('.scene-action', 'Watch it happen')
+  // Without a GPU, a busy WebKit draws about one frame a second, and the film would take minutes.
+  await reader.click('.scene input[aria-label="Time"]')
+  await reader.type(Key.end)
   await reader.sees('.figure-sentence', 'Ada and Grace have a seat each.')
   await reader.sees('.example pre', 'seats left: 0')
 }
