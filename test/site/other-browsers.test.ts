@@ -198,9 +198,9 @@ describe.for(BROWSERS)('on the built site in %s', ([, launch]) => {
 test('in WebKit, the checks of every exercise pass on its solution', { timeout: 1_800_000 }, async (context) => {
   const reader = await open(launchWebKit, builtFigures().address, context)
   for (const { number } of book.flatMap(({ exercises }) => exercises).filter(runsInBrowser)) {
-    const { state, problem, checks } = await check(reader, number)
-    const failures = checks.flatMap(({ name, failure }) => (failure ? `${name}: ${failure}` : []))
-    expect.soft({ state, problem, failures }, number).toEqual({ state: 'passed', failures: [] })
+    const { state, checks } = await check(reader, number)
+    const failed = checks.filter((each) => each.state === 'failed')
+    expect.soft({ state, failed }, number).toEqual({ state: 'passed', failed: [] })
   }
 })
 
