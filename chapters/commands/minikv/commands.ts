@@ -24,7 +24,7 @@ npm run minikv next [STEP]     supplies the next checkpoint and names your task;
                                and solves the tasks that may be skipped
 npm run minikv solve [FILE]    backs up your task's files, and gives you ours
 npm run minikv check [STEP]    checks a step once
-    -- -t NAME                 runs only the checks whose name contains NAME
+    -- -t NAME, --name=NAME    runs only the checks whose name contains NAME
     -- --seed N                replays one run
     -- --seeds N               tries N seeds for each random check
     -- --inspect               repeats the failed run under a debugger

@@ -84,7 +84,7 @@ async function problemsOf(words: Words): Promise<Words> {
   ]
   if (lost.length > 0) return lost
   const [program, verb, ...rest] = missing(words, (word) => word === '-s' || word === '--silent')
-  if (program === 'npm' && verb === 'run') return rest.length === 0 ? [] : scriptProblems(rest) // prose says "an npm run command"
+  if (program === 'npm' && verb === 'run') return rest.length === 0 ? [] : scriptProblems(rest) // prose can leave out the script
   if (program === 'npm') return verb === 'start' || verb === 'test' ? scriptProblems([verb, ...rest]) : []
   if (path === undefined || !words.includes('tsx')) return []
   const args = words.slice(words.indexOf(path) + 1)

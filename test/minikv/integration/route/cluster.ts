@@ -48,12 +48,12 @@ export class Cluster {
   }
 
   /** Runs steps that need a steady leader. A busy machine can cause an election, and only then are they repeated. */
-  async withLeader<T>(steps: (names: Names) => Promise<T>): Promise<T> {
+  async withLeader<T>(steps: (names: Names, isRepeat: boolean) => Promise<T>): Promise<T> {
     for (let attempt = 1; ; attempt++) {
       const names = await this.names()
       const before = await findLeader(this.#nodes)
       try {
-        return await steps(names)
+        return await steps(names, attempt > 1)
       } catch (error) {
         const isSteady = before?.id === names[0] && (await findLeader(this.#nodes))?.term === before.term
         if (isSteady || attempt === ATTEMPTS_MAX) throw error
@@ -71,6 +71,15 @@ export class Cluster {
   async kill({ text }: Snippet, ...ids: readonly string[]): Promise<void> {
     const reports = new RegExp(`(?:^[${ids.join('')}] was killed by SIGKILL$[^]*?){${ids.length}}`, 'm')
     await this.terminal.answers(withNames(text, ids), reports)
+  }
+
+  /** Leaves only the leader running, and returns its name. If an election came just before the kill, it tries again. */
+  async killFollowers(kill: Snippet): Promise<string> {
+    const [leader, ...followers] = await this.names()
+    await this.kill(kill, ...followers)
+    if ((await findLeader(this.#nodes))?.id === leader) return leader
+    await this.terminal.answers(`start ${followers.join(' ')}`, / started .*\n(?:.*\n)*. started /)
+    return this.killFollowers(kill)
   }
 }
 

@@ -129,6 +129,7 @@ export async function lesson(reader: Reader, page: string, commands: readonly st
   const { modules } = findExercise(readBook(reader.clone.root), /\d+\.\d+/.exec(page)?.[0] ?? '')
   for (const { reference } of modules) reader.clone.solve(reference)
   await reader.open(page)
+  if (reader.has('npm run check')) await reader.run('npm run check', /checks passed/)
   const runs: [Snippet, string][] = []
   for (const start of commands) runs.push([await reader.take(start), (await reader.takeTranscript()).text.trimEnd()])
   await Promise.all(runs.map(([command, transcript]) => reader.run(command, transcript)))

@@ -74,6 +74,11 @@ export class Reader implements AsyncDisposable {
     await this.#moveTo(at + 1)
   }
 
+  /** Whether the open page has a command that begins like this. */
+  has(start: string): boolean {
+    return this.#page.snippets.some(({ text }) => text.startsWith(start))
+  }
+
   /** Reads on to the next code that begins like this. */
   async take(start: string): Promise<Snippet> {
     const { at, end } = this.#place

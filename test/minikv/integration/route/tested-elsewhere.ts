@@ -1,12 +1,14 @@
-/** The route's commands that the walk leaves out, by the test that runs them. None depends on an earlier experiment. */
+/**
+ * The route's commands that the walk leaves out, by the test that runs them. For a command that names a step, that test
+ * may use another step. None of them depends on an earlier experiment.
+ */
 export const TESTED_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
   'test/site/dev-server.test.ts': ['npm start'],
   'test/site/box-office.test.ts': ['npm run box-office -- --naive'],
   'test/tooling/integration/box-office.test.ts': ['npm run box-office', 'npm run box-office mine'],
-  'test/tooling/integration/check-command.test.ts': ['npm run check 2.8', 'npm run check 4.7'],
   'test/tooling/integration/exercise-purpose.test.ts': ['npm run kv mine'],
   'test/tooling/integration/minikv-command.test.ts': [
-    ...['npm run minikv', 'npm run minikv run', 'npm run learn', 'npm run chapter 7 mine'],
+    ...['npm run minikv', 'npm run minikv run', 'npm run learn'],
     ...['npm install', 'npm test'], // in the exported project
   ],
   'test/smoke/cluster.test.ts': ['npm run kv'],

@@ -29,8 +29,11 @@ export async function stage5(reader: Reader): Promise<void> {
   await reader.open('05-raft/minikv-replication', 'step-5b-1')
   cluster = await restart(reader, cluster, 'Stop your cluster')
   const [set, ok] = [await reader.take('send'), await reader.take('OK')]
-  await cluster.withLeader(async ([leader]) => expect(await cluster.send(set, leader), set.place).toBe(ok.text))
-  await cluster.kill(await reader.take('kill'), (await cluster.names())[0])
+  const written = await cluster.withLeader(async ([leader]) => {
+    expect(await cluster.send(set, leader), set.place).toBe(ok.text)
+    return leader
+  })
+  await cluster.kill(await reader.take('kill'), written)
   const get = await reader.take('send')
   await cluster.withLeader(async ([successor]) => expect(await cluster.send(get, successor), get.place).toBe('(nil)'))
 
@@ -115,9 +118,7 @@ export async function stage6(reader: Reader): Promise<void> {
   await reader.open('06-resilience/minikv', 'step-6a-2')
   await reader.read('Stop your cluster')
   let cluster = await Cluster.start(reader)
-  const kill = await reader.take('kill')
-  const [leader, ...followers] = await cluster.names()
-  await cluster.kill(kill, ...followers)
+  const leader = await cluster.killFollowers(await reader.take('kill'))
   const overload = atNode(await reader.take('npx tsx'), leader)
   const [shed, late] = [await reader.take('NOTDONE'), await reader.take('UNCERTAIN')]
   await reader.run(overload, new RegExp(`^100 within \\d+ ms: ${shed.text} .*\n500 within \\d+ ms: ${late.text} .*$`))
@@ -132,7 +133,10 @@ export async function stage6(reader: Reader): Promise<void> {
 }
 
 export async function stage7(reader: Reader): Promise<void> {
+  await reader.open('07-key-value-service/index')
+  const demo = await reader.take('npm run chapter 7 mine') // the page defers it until step 7d has passed
   await reader.open('07-key-value-service/minikv-end', 'replace')
+  await reader.run(demo, /^Your minikv after stage 7/m)
   await reader.run('npm run minikv replace', /^Your minikv .*\nNothing was lost\./s)
   await reader.read('stop your cluster')
   const changed = await Cluster.start(reader)
@@ -157,10 +161,12 @@ export async function stage7(reader: Reader): Promise<void> {
   await reader.read('restart your cluster')
   await cluster.terminal.interrupt()
   cluster = await Cluster.start(reader, start)
-  for (const command of [await reader.take('send'), await reader.take('send')]) {
-    const reply = await reader.take('')
-    await cluster.withLeader(async () => expect(await cluster.send(command), command.place).toBe(reply.text))
-  }
+  const [ada, ben] = [await reader.take('send'), await reader.take('send')]
+  const replies = [(await reader.take('')).text, (await reader.take('')).text]
+  await cluster.withLeader(async (_, isRepeat) => {
+    if (isRepeat) await cluster.send({ ...ada, text: ada.text.replace(/SET (\S+).*/, 'DEL $1') })
+    expect([await cluster.send(ada), await cluster.send(ben)], ada.place).toEqual(replies)
+  })
   await reader.read('stop the cluster')
   await cluster.terminal.interrupt()
 }
