@@ -136,7 +136,7 @@ export async function stage7(reader: Reader): Promise<void> {
   await reader.open('07-key-value-service/index')
   const demo = await reader.take('npm run chapter 7 mine') // the page defers it until step 7d has passed
   await reader.open('07-key-value-service/minikv-end', 'replace')
-  await reader.run(demo, /^Your minikv after stage 7/m)
+  await reader.run(demo, /^Your minikv at stage 7.*INCR sold +\(integer\) 101$/ms)
   await reader.run('npm run minikv replace', /^Your minikv .*\nNothing was lost\./s)
   await reader.read('stop your cluster')
   const changed = await Cluster.start(reader)
