@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, type TestContext, test } from 'vitest'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { notOnWindows } from '../../harness/windows.ts'
 import { freePort } from '../../service/cluster-command.ts'
@@ -17,10 +17,13 @@ import { stage5, stage6, stage7 } from './route/three-nodes.ts'
 const commands = readRoute().flatMap(({ snippets }) => snippets.filter(({ isCommand }) => isCommand))
 const listed = Object.values(TESTED_ELSEWHERE).flat()
 
-test('every command on the route does what its page promises', { timeout: 1_200_000 }, async (context) => {
+async function newReader(context: TestContext): Promise<Reader> {
   notOnWindows(context, 'has no zsh')
-  const zsh = findProgram('zsh') ?? context.skip('zsh is not installed')
-  await using reader = new Reader(zsh, await freePort(5))
+  return new Reader(findProgram('zsh') ?? context.skip('zsh is not installed'), await freePort(5))
+}
+
+test('every command on the route does what its page promises', { timeout: 1_200_000 }, async (context) => {
+  await using reader = await newReader(context)
   await stage1(reader)
   await stage2(reader)
   await lesson(reader, '02-serialization/2.8-protobuf-by-hand', ['npx tsx -C mine-2.8 test/show.ts confirmed'])
@@ -41,6 +44,15 @@ test('every command on the route does what its page promises', { timeout: 1_200_
     untested.map(({ place, text }) => `${place}: ${text}`),
     advice,
   ).toEqual([])
+})
+
+test('a finished minikv passes the search with more seeds', {
+  tags: 'exhaustive',
+  timeout: 1_200_000,
+}, async (context) => {
+  await using reader = await newReader(context)
+  await reader.open('07-key-value-service/minikv-end', 'deeper-search')
+  await reader.run('npm run minikv check', /✓ .*linearizable/)
 })
 
 test('a command that the walk leaves to another test is on the route, and that test exists', () => {

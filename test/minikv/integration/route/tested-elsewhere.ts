@@ -18,6 +18,7 @@ export const TESTED_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
     ...['npm run minikv start 2a', 'npm run minikv start 5a.4', 'npm run minikv compare 1a.2'],
     ...['npm run minikv check 1a.2', 'npm run minikv check 7e', 'npm run minikv export ../my-minikv'],
   ],
+  'test/minikv/integration/route.test.ts': ['npm run minikv check 7d -- --name=linearizable --seeds=50'],
   'test/minikv/integration/real-cluster.test.ts': ['npm run minikv bench'],
   'test/01-message-passing/book/demo.test.ts': ['npm run chapter 1', 'npm run chapter 1 -- --seed=7'],
   'test/02-serialization/book/demo.test.ts': ['npm run chapter 2'],

@@ -145,7 +145,6 @@ export async function stage7(reader: Reader): Promise<void> {
   await reader.read('stop it')
   await changed.terminal.interrupt()
   reader.delete(await reader.take('.data/'))
-  await reader.run('npm run minikv check', /✓ .*linearizable/)
 
   await reader.open('07-key-value-service/minikv-seat', 'step-7e')
   await reader.read('Stop your cluster')
