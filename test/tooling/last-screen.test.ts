@@ -151,7 +151,7 @@ describe('the last screen of a challenge', () => {
 
 test.each(['npm run minikv next 3a.3', 'npm run check 2.8', 'npm run learn'])('wrapping never splits %s', (command) => {
   for (let columns = 30; columns <= 70; columns++) {
-    const lines = wrap(`When you have read all of it, run ${command} and go on`, columns).split('\n')
+    const lines = wrap(`When you have read all of it, run ${command} and continue`, columns).split('\n')
     expect(lines.filter((line) => line.includes(command) && line.length <= columns)).toHaveLength(1)
   }
 })
