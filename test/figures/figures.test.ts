@@ -1,5 +1,6 @@
-/** Tests the channel figure's simulation, history and invariant checks. */
+/** Tests the channel figure's simulation, history, caption and invariant checks. */
 import { describe, expect, test } from 'vitest'
+import { captionAt } from '../../.vitepress/theme/figures/channel/caption.ts'
 import type { ChannelEvent, Input, Problem, Setup } from '../../.vitepress/theme/figures/channel/events.ts'
 import { History } from '../../.vitepress/theme/figures/channel/history.ts'
 import { findViolation } from '../../.vitepress/theme/figures/channel/rules.ts'
@@ -67,6 +68,16 @@ describe('a run of the channel figure', () => {
   test('makes receivers wait when producers are slower', async () => {
     const history = await historyOf({ ...busy, consumers: 5, consumeMs: 400 })
     expect(history.totals.at(9_000).receiversWaiting).toBeGreaterThan(0)
+  })
+
+  test('calls a closed channel drained only after its last message was received', async () => {
+    const history = await historyOf(busy, [{ atMs: 5_000, action: { kind: 'close' } }])
+    const closed = history.totals.changes.map(({ value }) => value).filter((totals) => totals.closed)
+    expect(closed.map(({ buffered }) => buffered)).toEqual(expect.arrayContaining([1, 0]))
+    for (const totals of closed)
+      expect(captionAt(totals, busy.capacity)).toContain(
+        totals.buffered === 0 ? 'drained' : `${totals.buffered} message`,
+      )
   })
 
   test('ends every task when the channel is closed and drained', async () => {

@@ -106,6 +106,11 @@ describe('a comparison', () => {
     expectWork(join(root, '.data/minikv-compare/1b.mine-backup'))
   })
 
+  test('numbers the reader’s lines from 1, as an editor does', () => {
+    const root = copyWith({ 'main.ts': `mine()\n${programAfter(book, '1b').get('main.ts')}` })
+    expect(stripVTControlCharacters(compareWithOurs(root, findStep('1b')))).toContain('@@ your line 1\n- mine()\n')
+  })
+
   test('shows a control character in the reader’s code as text', () => {
     const main = `${programAfter(book, '1b').get('main.ts')}clear('\u001b[2J')\n`
     expect(compareWithOurs(copyWith({ 'main.ts': main }), findStep('1b'))).toContain("clear('\\x1b[2J')")
