@@ -55,7 +55,7 @@ export class Reader implements AsyncDisposable {
     return this.#pages.flatMap(({ snippets }) => snippets).filter((each) => each.isCommand && !this.#typed.has(each))
   }
 
-  /** Continues at the section with this anchor, or to the whole page. The methods below search only there. */
+  /** Opens the section with this anchor, or else the whole page. The methods below search only there. */
   async open(name: string, anchor?: string): Promise<void> {
     const page = this.#pages.findIndex((each) => each.name === name)
     const { text } = this.#pages[page] ?? expect.fail(`the route has no page ${name}`)
