@@ -7,7 +7,10 @@ export class AwakeClock implements Clock {
   readonly #real = new RealClock()
 
   now(): number {
-    return this.#real.now() - pausedMs()
+    const pausedBeforeMs = pausedMs()
+    const realMs = this.#real.now()
+    // A pause can also fall between these readings.
+    return pausedMs() === pausedBeforeMs ? realMs - pausedBeforeMs : this.now()
   }
 
   schedule(delayMs: number, wake: () => void): CancelTimer {

@@ -3,10 +3,10 @@
 import { randomInt } from 'node:crypto'
 import { UsageError } from '#key-value-service/address'
 import { flagsConsumedByNpm, readFlags } from '#key-value-service/config/flags.node'
-import { RealClock } from '#message-passing/clock.node'
 import { Random } from '#message-passing/random'
 import type { Bucket, Histogram } from '#observability/histogram'
 import { AdminRequestError } from '#operations/admin/admin-client.node'
+import { AwakeClock } from '#operations/admin/awake-clock.node'
 import { connectAdminClient, ENDPOINT_FLAGS } from '#operations/admin/endpoint.node'
 import { report as reportResult } from '#operations/cli/report.node'
 import { type LoadReport, runLoadTest } from '#operations/load/load'
@@ -62,7 +62,7 @@ export async function load(args: readonly string[]): Promise<void> {
     }
   }
   const random = new Random(randomInt(2 ** 32))
-  const report = await runLoadTest(new RealClock(), random, { perSecond, seconds, connections }, send, printProgress)
+  const report = await runLoadTest(new AwakeClock(), random, { perSecond, seconds, connections }, send, printProgress)
   await Promise.allSettled(callers.map(({ key, to }) => to.send(['DEL', key], CLEANUP_TIMEOUT_MS)))
   for (const { to } of callers) to.close()
   const failures = byFrequency(report.failures).map(([reason, count]) => `${String(count).padStart(8)}  ${reason}`)

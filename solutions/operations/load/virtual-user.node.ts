@@ -8,6 +8,7 @@ import type { Reply } from '#networking/resp/reply'
 import { ReplyReader } from '#networking/resp/reply-reader'
 import type { Address } from '#networking/transport'
 import { createLookup } from '#networking/transport/host-lookup.node'
+import { AwakeClock } from '#operations/admin/awake-clock.node'
 import { REQUEST_TIMEOUT_MS } from '#operations/load/load'
 
 /** The limits for parsing replies. They are small because the reply to `SET` or `DEL` is one short line. */
@@ -27,6 +28,7 @@ export class VirtualUser {
   readonly #addresses: readonly Address[]
   readonly #pass: Credentials | undefined
   #next = 0
+  readonly #clock = new AwakeClock()
   readonly #lookup = createLookup()
   #socket: Socket | undefined
   /** Receives the next reply, or the reason why the connection closed. */
@@ -43,11 +45,11 @@ export class VirtualUser {
    * includes the time to connect.
    */
   async send(args: readonly string[], timeoutMs = REQUEST_TIMEOUT_MS): Promise<void> {
-    const timer = setTimeout(() => this.#socket?.destroy(new Error('the request timed out')), timeoutMs)
+    const cancel = this.#clock.schedule(timeoutMs, () => this.#socket?.destroy(new Error('the request timed out')))
     try {
       await this.#askFollowingRedirects(args)
     } finally {
-      clearTimeout(timer)
+      cancel()
     }
   }
 

@@ -5,10 +5,12 @@ import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:f
 import { createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest'
+import { formatAddress } from '#networking/transport'
 import { startPausable } from '../../harness/pausable-command.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../harness/windows.ts'
+import { NodeProcesses } from '../../service/node-processes.ts'
 
 const timeout = 600_000
 const WAIT = { timeout: 120_000, interval: 20 }
@@ -76,6 +78,20 @@ test('kv status waits for a node that was paused with it', { timeout }, async ()
   await once(socket, 'data')
   await command.pause(PAUSE_MS)
   expect(socket.readableEnded || socket.destroyed, `the command gave up:\n${command.output()}`).toBe(false)
+})
+
+test('kv load counts a pause as no latency, and no user gives up in it', { timeout }, async () => {
+  const nodes = await NodeProcesses.plan(['a'])
+  onTestFinished(() => nodes.close())
+  nodes.start('a', [])
+  await nodes.untilOk('a', '/ready')
+  const flags = ['--host', formatAddress(nodes.member('a').forHttp), '--seconds', '5', '--rate', '50']
+  const command = startPausable(['chapters/commands/kv.ts', 'load', ...flags], newFolder())
+  await vi.waitUntil(() => command.output().includes(' answered, '), WAIT)
+  await command.pause(PAUSE_MS)
+  const { code, output } = await command.result
+  expect(code, output).toBe(0)
+  expect(output).toMatch(/^from user arrival(?: +\d{1,4}(?:\.\d)? ms){3}$/m)
 })
 
 test.for(['init', 'echo'])(
