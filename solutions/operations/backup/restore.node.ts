@@ -44,7 +44,7 @@ async function restoreFrom(cluster: ClusterRequests, source: RestoreSource): Pro
   if (summary.hasMarker) console.error(`warning: ${path} was taken during a restore, and may lack keys`)
   const found = await findKeyAfterWaiting(cluster).catch((error: unknown) => {
     if (!(error instanceof AdminRequestError)) throw error
-    throw new AdminRequestError(`the restore did not start: ${error.message}`, error.status)
+    throw new AdminRequestError(`this run restored nothing: ${error.message}`, error.status)
   })
   const isResumed = found !== undefined
   let status = await cluster.get<NodeStatus>('/cluster')

@@ -91,7 +91,7 @@ gateRuns().describe.each([1, 4])('with %i shards', { timeout: 120_000 }, (shards
     for (const ids of ['bc', 'a']) {
       for (const id of ids) cluster.simulation.crash(id)
       await expect(backUp(cluster)).rejects.toThrow(/^the backup failed: .*target is unchanged$/)
-      await expect(restore(cluster)).rejects.toThrow(/^the restore did not start: .*respond/)
+      await expect(restore(cluster)).rejects.toThrow(/^this run restored nothing: .*respond/)
     }
     expect([readdirSync(folder), readFileSync(target, 'utf8')]).toEqual([['source', 'target'], 'older'])
     for (const id of 'abc') cluster.simulation.restart(id)
