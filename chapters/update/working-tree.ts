@@ -52,7 +52,8 @@ export class WorkingTree {
 
   /**
    * Fast-forwards the branch to `next` and writes the new contents of the reader's files. Returns the backup path of
-   * each replaced file. If git fails, restores the reader's files. An error says where their work is.
+   * each replaced file, which later updates mention until `markFinished`. If git fails, restores the reader's files. An
+   * error says where their work is.
    */
   moveTo(next: string, settled: ReadonlyMap<string, FilePlan>): ReadonlyMap<string, string> {
     const backups = new Map<string, string>()
@@ -65,7 +66,6 @@ export class WorkingTree {
           : `Your edits may be missing from their files, but are saved in:\n  ${[...backups.values()].join('\n  ')}`
       throw new Error(`The update stopped: ${Object(cause).message}\n${state}\n${RETRY}`, { cause })
     }
-    this.markFinished([...backups.values()])
     return backups
   }
 
