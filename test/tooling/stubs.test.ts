@@ -1,8 +1,8 @@
-import { existsSync, lstatSync, renameSync, rmSync, symlinkSync } from 'node:fs'
+import { existsSync, lstatSync, renameSync, rmSync, symlinkSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { findExercise, readBook } from '../../chapters/commands/contents/exercises.ts'
-import { isPristine, makeStub } from '../../chapters/commands/reader-files/stub.ts'
+import { isPristine, makeStub, readStub } from '../../chapters/commands/reader-files/stub.ts'
 import { resetExercise } from '../../chapters/commands/reset.ts'
 import { compareStubs } from '../../chapters/commands/stubs.ts'
 import { TemporaryClone } from '../harness/temporary-clone.ts'
@@ -107,11 +107,28 @@ describe('npm run reset', () => {
   test('names the backup after a run that was interrupted before or after it wrote the stub', () => {
     using clone = new TemporaryClone({ without: ['docs', 'test'] })
     clone.write(`${channel.mine}.mine-backup`, '// mine')
-    clone.write(channel.mine, '')
-    for (const outcome of ['was reset', 'is unedited: nothing to reset'])
+    const stub = readStub(clone.root, exercise, channel)
+    for (const left of ['', stub.slice(0, 512), stub]) {
+      clone.write(channel.mine, left)
+      const outcome = left === stub ? 'is unedited: nothing to reset' : 'was reset'
       expect(resetExercise(clone.root, exercise)).toEqual([
         `${channel.mine} ${outcome}; its latest backup is ${channel.mine}.mine-backup`,
       ])
+    }
+  })
+
+  test('names the latest backup after the reader has deleted an earlier one', () => {
+    using clone = new TemporaryClone({ without: ['docs', 'test'] })
+    const [first, second] = [`${channel.mine}.mine-backup`, `${channel.mine}.mine-backup-2`]
+    clone.write(second, '// older')
+    utimesSync(join(clone.root, second), 1, 1)
+    clone.write(channel.mine, '')
+    expect(resetExercise(clone.root, exercise)).toEqual([`${channel.mine} was reset; its latest backup is ${second}`])
+    clone.write(channel.mine, '// newer')
+    resetExercise(clone.root, exercise)
+    expect(resetExercise(clone.root, exercise)).toEqual([
+      `${channel.mine} is unedited: nothing to reset; its latest backup is ${first}`,
+    ])
   })
 
   test('keeps a symlink, and resets its target', () => {
