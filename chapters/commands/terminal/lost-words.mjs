@@ -13,6 +13,8 @@ import { join } from 'node:path'
 const LOGS_MAX = 20
 /** What npm logs in place of a word, or a part of one, that looks like a secret. */
 const REDACTED = '***'
+/** Settings that npm doesn't list: those of a scope or a registry, and a former one that WebStorm adds to `npm run`. */
+const UNLISTED_SETTING = /^(?:@[^:]+:|\/\/|_authToken$|_password$|scripts-prepend-node-path$)/
 
 /**
  * Returns the error message if npm took a word that is neither its own setting, nor one of the command's `flags` that
@@ -114,7 +116,7 @@ function wordsInLog(log, args, environment) {
     exported(name, environment) === undefined &&
     !Object.keys(definitions).some((setting) => setting.startsWith(name))
   if (typed.some(isForeign)) return undefined
-  const isSetting = (name = '') => Object.hasOwn(definitions, name) || /^(?:@[^:]+:|\/\/|_)/.test(name)
+  const isSetting = (name = '') => Object.hasOwn(definitions, name) || UNLISTED_SETTING.test(name)
   return typed.map((word) => ({ ...word, isSetting: isSetting(word.name) }))
 }
 

@@ -62,6 +62,7 @@ gateRuns().for([
   ['set k -x true -- -2', 'set|k|-x|true|-2'],
   ['set k --seed=-7 7', 'set|k|--seed=-7|7'],
   ['set k --dry', 'set|k|--dry'],
+  ['set k -_x', 'set|k|-_x'],
 ])(
   'a command that lost a word of %s is not sent, and the printed line sends it',
   { timeout: 120_000 },
@@ -85,7 +86,9 @@ gateRuns().for([
   'npm_config_y2=true npm_config_5=true npm run --silent minikv SEND --no-color --loglevel warn --if-present',
   'npm -s --prefix . run-script minikv SEND --node-options=--no-warnings --@scope:registry=http://127.0.0.1:1',
   'npm run minikv --logs-max=0 SEND',
-])('npm’s own settings cause no refusal in %s', { timeout: 120_000 }, async (line) => {
+  'npm run minikv SEND --scripts-prepend-node-path=auto',
+])('npm’s own settings cause no refusal in %s', { timeout: 120_000 }, async (line, context) => {
+  if (line.includes('prepend') && rejectsUnknownFlags()) skipForVersion(context, 'npm 12 rejects unknown flags')
   const { port, received } = await listen()
   const { code, stderr } = await run(line.replace('SEND', `send ${port} get k`))
   expect([code, received], stderr).toEqual([0, ['get|k']])
