@@ -59,6 +59,6 @@ export class BlindSpotWatcher {
 /** Returns the summary's warning. */
 export function describeBlindSpot({ host, kind, what }: BlindSpot): string {
   return kind === 'crash'
-    ? `${host} called ${what}. No crash falls inside or between synchronous file calls, so a half-finished change is not tested`
-    : `${host} awaited ${what}. No other request runs during that wait, so a race across it is not tested`
+    ? `${host} called ${what}. No crash falls inside or between synchronous file calls, so a half-finished change is not tested. Use node:fs/promises on a simulated disk to test it`
+    : `${host} awaited ${what}. No other request runs during that wait, so a race across it is tested only if you also await a timer there`
 }

@@ -35,6 +35,6 @@ test('a sim.server gets a warning too, but a client and a check get none', async
     sim.atEnd('the shop answers', visit)
   })
   expect(warnings).toEqual([
-    'shop awaited the file system. No other request runs during that wait, so a race across it is not tested',
+    'shop awaited the file system. No other request runs during that wait, so a race across it is tested only if you also await a timer there',
   ])
 })
