@@ -3,12 +3,12 @@
 import type { Count } from '../../../chapters/commands/progress/chapter-progress.ts'
 import ProgressRing from './ProgressRing.vue'
 
-defineProps<{ readonly count: Count; readonly label: string }>()
+defineProps<{ readonly count: Count; readonly isGiven: boolean; readonly label: string }>()
 </script>
 
 <template>
   <span class="rail-count" role="img" :aria-label="label" :title="label">
-    {{ count.given === count.total ? 'given' : `${count.done}/${count.total}` }}
+    {{ isGiven ? 'given' : `${count.done}/${count.total}` }}
     <ProgressRing :count />
   </span>
 </template>

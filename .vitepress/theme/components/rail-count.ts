@@ -1,5 +1,6 @@
 /** The one count for which a chapter's entry in the table of contents has room. */
 import {
+  type ChapterProgress,
   type Count,
   chapterProgress,
   countPassed,
@@ -16,4 +17,9 @@ export function railCountOf(chapter: NumberedChapter, progress: Progress, isOnRo
   return countPassed(
     chapter.exercises.filter(({ number }) => !isIncident(number)).map(({ number }) => progress[number]),
   )
+}
+
+/** Whether the reader has skipped the chapter: the book supplied all of its checkpoints, and no lesson has passed. */
+export function isSkipped({ checkpoints, lessons }: ChapterProgress): boolean {
+  return checkpoints.given === checkpoints.total && lessons.done === 0
 }
