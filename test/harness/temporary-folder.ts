@@ -7,6 +7,6 @@ import { join } from 'node:path'
  * Creates a temporary folder, and returns its real path. On macOS the temporary directory is behind a symlink, and
  * programs that run there report the resolved path.
  */
-export function temporaryFolder(name: string): string {
-  return realpathSync(mkdtempSync(join(tmpdir(), `quorum-${name}-`)))
+export function temporaryFolder(name: string, parent: string = tmpdir()): string {
+  return realpathSync(mkdtempSync(join(parent, `quorum-${name}-`)))
 }

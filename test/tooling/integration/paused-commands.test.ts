@@ -3,9 +3,11 @@
 import { once } from 'node:events'
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { formatAddress } from '#networking/transport'
+import { isInMemory } from '../../../chapters/commands/minikv/cluster/process-group.ts'
 import { startPausable } from '../../harness/pausable-command.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
@@ -19,8 +21,9 @@ const PAUSE_MS = 12_000
 
 beforeEach((context) => notOnWindows(context, 'has no SIGSTOP'))
 
+/** The folder is on a disk, because minikv's commands avoid a temporary folder that is in memory. */
 function newFolder(): string {
-  const folder = temporaryFolder('paused')
+  const folder = temporaryFolder('paused', isInMemory(tmpdir()) ? '/var/tmp' : tmpdir())
   onTestFinished(() => rmSync(folder, { recursive: true }))
   return folder
 }
