@@ -6,7 +6,7 @@ import { type Costs, costsOf, costsReport } from '../../fuzz/02-serialization/co
 /** The allowed allocation as a multiple of the input's length. The input is copied, and its text becomes a string. */
 const TIMES_MAX = 4
 
-/** The allowed factor over the saved measurement, for another engine or a busy one that optimizes code later. */
+/** The allowed factor over the saved measurement, for another version of the engine. */
 const MARGIN = 2
 
 /** A fixed allowance for the error with its message and stack, and for code that the engine compiles meanwhile. */

@@ -23,7 +23,10 @@ const TIME_MS_MAX = { lies: 120_000, late: 120_000, costly: 900_000 } as const
 
 export function costsOf(kind: keyof typeof ROOM): readonly Cost[] {
   const room = [`--min-semi-space-size=${ROOM[kind]}`, `--max-semi-space-size=${ROOM[kind]}`]
-  const args = ['--import', 'tsx', '--expose-gc', ...room, join(import.meta.dirname, 'memory.ts'), kind]
+  // A test compares `late` with its saved costs. Unoptimized code allocates up to three times as much, so that
+  // measurement must not depend on when a background compiler finishes.
+  const compiler = kind === 'late' ? ['--no-concurrent-recompilation'] : []
+  const args = ['--import', 'tsx', '--expose-gc', ...compiler, ...room, join(import.meta.dirname, 'memory.ts'), kind]
   const options = {
     cwd: ROOT,
     encoding: 'utf8',
