@@ -87,13 +87,14 @@ export class ReaderModules {
 
   /**
    * Stores a passed exercise's texts, and returns the modules that changed. Returns none if a file was edited after the
-   * run.
+   * run. An old record has no fingerprint, so it counts only for the first texts that are read.
    */
   #adopt({ modules }: Exercise, checked: string | undefined): readonly ExerciseModule[] {
     const texts = textsOf(
       this.#root,
       modules.map((module) => module.mine),
     )
+    if (checked === undefined && modules.every((module) => this.#runs(module))) return []
     if (checked !== undefined && fingerprintOf(texts) !== checked) return []
     return modules.filter((module, index) => {
       const [file, text = ''] = [this.#fileOf(module), texts[index]]
