@@ -1,6 +1,6 @@
 // Exercise 3.7. Implement each function that throws `unimplemented`.
 // Read docs/03-networking/3.7-undici.md, and test your code with `npm run check 3.7`.
-// Stub 6a7e0c87: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub 14bd1269: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * The shop's client for the bank's HTTP API, built on undici.
@@ -177,8 +177,8 @@ type ResponseCallback<T> = (error: Error | null, response: Dispatcher.ResponseDa
 
 /**
  * A pool whose queue is an adaptive LIFO. undici always sends the oldest request
- * next. Under overload, that one is about to expire, so no response arrives in
- * time. This pool sends the newest instead, while the oldest is short of time.
+ * next. Under lasting overload, that one often expires before its response
+ * arrives. This pool sends the newest while the oldest is short of time.
  */
 class AdaptivePool extends Pool {
   readonly #attemptMs: number

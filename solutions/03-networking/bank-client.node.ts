@@ -204,8 +204,8 @@ type ResponseCallback<T> = (error: Error | null, response: Dispatcher.ResponseDa
 
 /**
  * A pool whose queue is an adaptive LIFO. undici always sends the oldest request
- * next. Under overload, that one is about to expire, so no response arrives in
- * time. This pool sends the newest instead, while the oldest is short of time.
+ * next. Under lasting overload, that one often expires before its response
+ * arrives. This pool sends the newest while the oldest is short of time.
  */
 class AdaptivePool extends Pool {
   readonly #attemptMs: number
