@@ -1,6 +1,6 @@
 // Exercise 6.5 is optional. The chapter's own task is in chapters/minikv/: see docs/06-resilience/minikv.md.
 // Read docs/06-resilience/6.5-scatter.md, fill in each `unimplemented` body, and run `npm run check 6.5`.
-// Stub 7477b693: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub 2abfca3a: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * Hedged requests: if a response takes unusually long, send the request again
@@ -8,7 +8,7 @@
  *
  * The second attempt goes to another server if the wrapped call is
  * load-balanced. Both attempts may be executed, so hedge only reads, or send an
- * idempotency key.
+ * idempotency key that all servers check against one shared record.
  *
  * Dean and Barroso, "The Tail at Scale", Communications of the ACM 56(2), 2013.
  */

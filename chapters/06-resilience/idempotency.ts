@@ -1,6 +1,6 @@
 // Exercise 6.7 is optional. The chapter's own task is in chapters/minikv/: see docs/06-resilience/minikv.md.
 // Read docs/06-resilience/6.7-shutdown.md, fill in each `unimplemented` body, and run `npm run check 6.7`.
-// Stub 16770c69: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub 63d8d22e: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * Idempotency keys: a retry carries the same key as the original request, and
@@ -10,9 +10,9 @@
  * retries, and the service must detect the duplicate. The client chooses one
  * key per operation and sends it with every attempt.
  *
- * Responses are kept in memory. If a key must survive a restart, store it in
- * the database that the operation changes, in the same transaction as that
- * change.
+ * Responses are kept in one process's memory. If a duplicate can reach another
+ * server, or a restarted one, insert the key into a unique column of the
+ * database that the operation changes, in the same transaction as that change.
  */
 import type { Clock } from '#message-passing/clock'
 import { Queue } from '#message-passing/queue'

@@ -4,7 +4,7 @@
  *
  * The second attempt goes to another server if the wrapped call is
  * load-balanced. Both attempts may be executed, so hedge only reads, or send an
- * idempotency key.
+ * idempotency key that all servers check against one shared record.
  *
  * Dean and Barroso, "The Tail at Scale", Communications of the ACM 56(2), 2013.
  */

@@ -6,9 +6,9 @@
  * retries, and the service must detect the duplicate. The client chooses one
  * key per operation and sends it with every attempt.
  *
- * Responses are kept in memory. If a key must survive a restart, store it in
- * the database that the operation changes, in the same transaction as that
- * change.
+ * Responses are kept in one process's memory. If a duplicate can reach another
+ * server, or a restarted one, insert the key into a unique column of the
+ * database that the operation changes, in the same transaction as that change.
  */
 import type { Clock } from '#message-passing/clock'
 import { Queue } from '#message-passing/queue'
