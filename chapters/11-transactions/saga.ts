@@ -1,6 +1,6 @@
 // Exercise 11.5. Implement each function that throws `unimplemented`.
 // Read docs/11-transactions/11.5-saga.md, and test your code with `npm run check 11.5`.
-// Stub 90b7e5c4: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub 1f1083ad: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * Sagas (Garcia-Molina and Salem, 1987): either every step takes effect, or
@@ -20,8 +20,9 @@ export const RETRY_DELAY_MS = 200
 
 /**
  * One step of a saga. Both methods must be idempotent when called with the same
- * idempotency key. `compensate` must work even if `run` never took effect, and
- * must make any later `run` with that key do nothing.
+ * idempotency key. `compensate` may undo only what `run` did with that key. It
+ * must work even if `run` never took effect, and must make any later `run` with
+ * that key do nothing.
  */
 export interface SagaStep {
   readonly name: string

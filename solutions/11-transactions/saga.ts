@@ -15,8 +15,9 @@ export const RETRY_DELAY_MS = 200
 
 /**
  * One step of a saga. Both methods must be idempotent when called with the same
- * idempotency key. `compensate` must work even if `run` never took effect, and
- * must make any later `run` with that key do nothing.
+ * idempotency key. `compensate` may undo only what `run` did with that key. It
+ * must work even if `run` never took effect, and must make any later `run` with
+ * that key do nothing.
  */
 export interface SagaStep {
   readonly name: string

@@ -21,7 +21,7 @@ export interface StepDefinition {
   run(idempotencyKey: string): Promise<'done' | 'rejected'>
   /**
    * Undoes the step. Every step before the point of no return needs it. It must work even if `run` never took effect,
-   * and must make any later `run` with that key do nothing.
+   * may undo only what `run` did with that key, and must make any later `run` with that key do nothing.
    */
   compensate?(idempotencyKey: string): Promise<void>
 }
