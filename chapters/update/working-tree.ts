@@ -147,10 +147,10 @@ export class WorkingTree {
     }
     const changing = new Set(this.#repository.changed('HEAD', next))
     const newer = this.#repository.textsOf(next, [...settled.keys()])
-    for (const [path, { as, text = newer.get(path) }] of settled) {
+    for (const [path, { as }] of settled) {
       const mine = this.#read(path)?.toString()
       const isReplaced = as === 'both' || as === 'book' || changing.has(path)
-      if (!isReplaced || mine === undefined || mine === text || isPristine(mine)) continue
+      if (!isReplaced || mine === undefined || mine === newer.get(path) || isPristine(mine)) continue
       copyFileSync(this.#at(path), begin(path, path))
     }
     const staged = this.#repository.unstaged().filter((path) => changing.has(path))
