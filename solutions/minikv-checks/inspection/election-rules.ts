@@ -95,7 +95,7 @@ const majorityOfVotes: Rule = (turn, known) => {
   const was = before?.role === undefined || before.role === 'candidate' ? '' : `, a ${before.role},`
   return {
     rule: 'a leader has the votes of a majority in its own term',
-    seen: `${node}${was} became the leader of term ${term}, but only ${votes} of ${voters} voted for it in that term.`,
+    seen: `${node}${was} became the leader of term ${term}, but only ${votes} of ${voters} had set votedFor to ${node} in that term.`,
     lesson: known.haveMembersChanged ? LESSONS.membersInLog : LESSONS.majority,
     unless,
   }

@@ -101,6 +101,14 @@ test.for([
   expect(broken).toContain(rule)
 })
 
+test('if a voter doesn’t record its vote, the report counts votedFor, and not the votes that were sent', () => {
+  const checker = new RuleChecker(NODES, () => false, NODES, false)
+  const publish = (node: string, role: string, votedFor: string | null) =>
+    checker.check({ node, before: undefined, now: readState({ role, term: 1, votedFor }, NODES) }, 0)
+  for (const node of ['b', 'c']) publish(node, 'follower', null)
+  expect(publish('a', 'leader', 'a')?.suspicion.seen).toContain('only 1 of the 3 nodes had set votedFor to a')
+})
+
 describe('a node with the committed entries 1 and 2, and an entry 3,', () => {
   /** Returns what the node's next state breaks. */
   function suspicionOf(next: object, { restarts = false, maySendSnapshots = true }) {
