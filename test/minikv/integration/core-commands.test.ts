@@ -235,6 +235,10 @@ describe('the progress', () => {
     expect([countOf(root), currentStep(root).id]).toEqual(['1 written, 4 given', '1b.2'])
   })
 
+  test('start says first that the page’s tasks need next', () => {
+    expect(startAt(startedAt('1a.3'), findStep('5a.6'))).toMatch(/^.*run npm run minikv next/)
+  })
+
   test('keeps what was written before a start, and credits nothing that it skips', () => {
     const root = startedAt('1a.3')
     record(root, ['1a.1', '1a.2', '1a.3'])

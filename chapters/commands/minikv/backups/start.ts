@@ -15,8 +15,8 @@ import { isLater } from './data.ts'
 import { switchProgram } from './switch-program.ts'
 
 const BOTH_WAYS = [
-  'To write everything, tick "If you write everything" at the top of that page.',
-  'To write only the core, run npm run minikv next before you edit a file.',
+  "To follow the page's tasks, run npm run minikv next before you edit a file.",
+  'To write everything instead, skip that, and tick "If you write everything" at the top of the page.',
 ]
 
 /** Backs up the reader's folder unless it holds none of their work, replaces it, and returns the report to print. */
@@ -25,12 +25,12 @@ export function startAt(root: string, step: Step): string {
   const progress = describeProgress(root, step)
   withLock(root, () => replaceProgram(root, step, (notice) => notices.push(notice)))
   return [
+    ...(isOptional(step) ? [] : BOTH_WAYS),
     ...notices,
     ...(notices.length === 0 ? [] : ['To return to it, run npm run minikv resume']),
     `${MINE}/ now has our code as it is before ${labelOf(step.id)}.`,
     ...progress,
     invitationToRead(root, pathOf(step)),
-    ...(isOptional(step) ? [] : BOTH_WAYS),
     'While you work, npm run minikv checks every save.',
   ].join('\n')
 }
