@@ -18,12 +18,16 @@ const UNLISTED_SETTING = /^(?:@[^:]+:|\/\/|_authToken$|_password$|scripts-prepen
 
 /**
  * Returns the error message if npm took a word that is neither its own setting, nor one of the command's `flags` that
- * the environment still has. The message ends with the line that works.
+ * the environment still has. That message ends with the line that works. `--dry-run` is npm's own setting, but is
+ * refused too, because npm runs a script in spite of it.
  */
 export function describeLostWords(flags = {}, environment = process.env) {
   const args = argumentsFromNpm(environment)
   if (args === undefined) return undefined
   const typed = findTypedWords(args, environment)
+  const mayBeTyped = typed?.some(({ name }) => name === 'dry-run') ?? true
+  if (mayBeTyped && exported('dry-run', environment) === 'true')
+    return 'This command has no dry run, so nothing was done. To run it for real, leave out --dry-run.'
   if (typed === undefined) return describeLostNumber(args, environment)
   const isOurs = ({ name }) => Object.hasOwn(flags, name)
   const isLost = (word) => (isOurs(word) ? !isRecoverable(word, flags[word.name].type, environment) : !word.isSetting)
@@ -156,10 +160,13 @@ function isSame(token, word) {
   return word !== undefined && (token === word || token.includes(REDACTED))
 }
 
-/** npm exports a flag that it separated from its value as `true`, and doesn't export a setting that has its default. */
+/**
+ * npm exports a flag that it separated from its value as `true`, and doesn't export a setting that has its default. The
+ * default of `save` is true, so our `--save` is lost.
+ */
 function isRecoverable({ name, isSetting }, type, environment) {
   const kept = exported(name, environment)
-  return type === 'boolean' ? kept !== undefined || isSetting : Boolean(kept) && kept !== 'true'
+  return type === 'boolean' ? kept !== undefined || (isSetting && name !== 'save') : Boolean(kept) && kept !== 'true'
 }
 
 function exported(name, environment) {

@@ -76,6 +76,22 @@ gateRuns().for([
   },
 )
 
+gateRuns().for([
+  'npm run minikv SEND --dry-run',
+  'npm --dry-run=true run minikv SEND --other',
+  'npm run --logs-max=0 minikv SEND --dry-run',
+])('nothing is sent by %s, which says that there is no dry run', { timeout: 120_000 }, async (line, context) => {
+  if (line.includes('other') && rejectsUnknownFlags()) skipForVersion(context, 'npm 12 rejects unknown flags')
+  const { port, received } = await listen()
+  const { code, stderr } = await run(line.replace('SEND', `send ${port} del k`))
+  expect([code, received, stderr]).toEqual([1, [], expect.stringContaining('has no dry run')])
+})
+
+test('a command’s own --save is not lost, although npm has a setting of that name', EXHAUSTIVE, async () => {
+  const { code, stderr } = await run('npm run mutants none --save')
+  expect([code, suggestionIn(stderr)], stderr).toEqual([1, 'npm run mutants none -- --save'])
+})
+
 test('without a log, a negative number is still not lost', EXHAUSTIVE, async () => {
   const { port, received } = await listen()
   const { code } = await run(`npm run --logs-max=0 minikv send ${port} set floor -1 NX`)
@@ -86,6 +102,8 @@ gateRuns().for([
   'npm_config_y2=true npm_config_5=true npm run --silent minikv SEND --no-color --loglevel warn --if-present',
   'npm -s --prefix . run-script minikv SEND --node-options=--no-warnings --@scope:registry=http://127.0.0.1:1',
   'npm run minikv --logs-max=0 SEND',
+  'npm run minikv SEND --no-dry-run --save',
+  'npm_config_dry_run=true npm run minikv SEND',
   'npm run minikv SEND --scripts-prepend-node-path=auto',
 ])('npm’s own settings cause no refusal in %s', { timeout: 120_000 }, async (line, context) => {
   if (line.includes('prepend') && rejectsUnknownFlags()) skipForVersion(context, 'npm 12 rejects unknown flags')
