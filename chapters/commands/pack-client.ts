@@ -25,9 +25,10 @@ function fail(message: string): void {
 
 /** Returns the path of the packed file. */
 function packClient(): string {
-  const { name, version, license, engines, exports, dependencies } = readManifest(root)
+  const { name, version, license, exports, dependencies } = readManifest(root)
   const manifest = {
-    ...{ name, version, license, engines, private: true, type: 'module' },
+    ...{ name, version, license, private: true, type: 'module' },
+    engines: { node: '>=20.19' }, // the client also runs on the versions that the book excludes
     description:
       'The client library for the Quorum key-value service, and a deterministic simulator for Node services.',
     exports: Object.fromEntries(ENTRY_POINTS.map((each) => [`./${each}`, exports[`./${each}`]])),

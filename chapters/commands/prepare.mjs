@@ -5,7 +5,6 @@
  * This file is JavaScript, so that doing nothing doesn't load a compiler.
  */
 import { realpathSync } from 'node:fs'
-import { join } from 'node:path'
 
 // With a git URL, --global is passed on to the install in npm's temporary clone. That installs no packages there, and
 // replaces the global folder with a link to the clone, which is then deleted. Unless this script fails, that counts as a success.
@@ -19,7 +18,7 @@ if (isGlobal && process.env._PACOTE_NO_PREPARE_ !== undefined) {
 
 /** The project in which npm was started. Other package managers don't set it, and run `prepack` themselves. */
 const project = process.env.npm_config_local_prefix
-if (project !== undefined && realpathSync(project) !== realpathSync(join(import.meta.dirname, '../..'))) {
+if (project !== undefined && realpathSync(project) !== realpathSync(new URL('../..', import.meta.url))) {
   process.argv.splice(2, 0, 'chapters/commands/prepack.ts')
   await import('./launch.mjs')
 }

@@ -4,7 +4,11 @@
  *
  * This file is JavaScript because it runs before the TypeScript loader.
  */
-import 'vitest/node'
+import { describeLoadError } from '../install.mjs'
 
+await import('vitest/node').catch((error) => {
+  console.error(describeLoadError(error, process.cwd()) ?? error)
+  process.exit(1)
+})
 await import('tsx/esm')
 await import('./child.ts')
