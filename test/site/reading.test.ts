@@ -93,6 +93,25 @@ test('a reader who pastes each edit of a checkpoint where its bar says gets our 
   expect(await listings.locator('button.copy').count()).toBe(0)
 })
 
+test('a click on the button of a listing that scrolls sideways copies the listing', async () => {
+  const { page } = await book.open({
+    viewport: { width: 390, height: 844 },
+    permissions: ['clipboard-read', 'clipboard-write'],
+  })
+  await settle(page, `${book.site.address}/01-message-passing/`)
+  const button = page.locator('button.copy').first()
+  const listing = button.locator('~ pre')
+  expect(await listing.evaluate((pre) => pre.scrollWidth - pre.clientWidth)).toBeGreaterThan(0)
+  const { x, y } = await button.evaluate((element) => {
+    element.scrollIntoView({ block: 'center' })
+    const { left, top, width, height } = element.getBoundingClientRect()
+    return { x: left + width / 2, y: top + height / 2 }
+  })
+  await page.mouse.click(x, y)
+  const firstLine = await listing.locator('.line').first().innerText()
+  await expect.poll(() => page.evaluate(() => navigator.clipboard.readText())).toContain(firstLine)
+})
+
 describe('the folds for writing everything', () => {
   const shown = (page: Page) => page.locator('.for-everything:visible').count()
   const election = () => `${book.site.address}/05-raft/minikv-election.html`
