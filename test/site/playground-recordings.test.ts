@@ -34,6 +34,24 @@ test('a recording loads when it is reached, repairs a log, and says what a clone
   expect(await violations(page, { within: '.playground' })).toEqual([])
 })
 
+test('each line of the console and of the key events is a paragraph for a screen reader', async () => {
+  const { page } = await book.open({ reducedMotion: 'reduce' })
+  await page.goto(`${book.site.address}/03-networking/minikv.html`)
+  const playground = await new PlaygroundReader(page, 0).reach()
+  await playground.frame.getByRole('slider', { name: 'Time' }).press('End')
+  await playground.frame.locator('.playground-key-events p').first().waitFor()
+
+  // Playwright derives roles from the markup, so only Chromium's own tree shows what it leaves out.
+  const session = await page.context().newCDPSession(page)
+  const { nodes } = await session.send('Accessibility.getFullAXTree')
+  const rolesIn = (name: string) => {
+    const log = nodes.find((node) => node.role?.value === 'log' && node.name?.value === name)
+    return nodes.filter((node) => node.parentId === log?.nodeId).map((node) => node.role?.value)
+  }
+  expect(rolesIn('Replies and output')).toEqual((await playground.console()).map(() => 'paragraph'))
+  expect(rolesIn('Key events')).toEqual((await playground.keyEvents()).map(() => 'paragraph'))
+})
+
 test('a prediction opens before its outcome, and the switch then shows the run after the fix', async () => {
   const { page } = await book.open({ reducedMotion: 'reduce' })
   await watchIntervals(page)

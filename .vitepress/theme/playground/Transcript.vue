@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** A list of what has happened so far. It follows its end, and a click on a line's time goes to that moment. */
+/**
+ * A list of what has happened so far. It follows its end, and a click on a line's time goes to that moment. Each line
+ * states its role, because Chromium otherwise leaves a flex paragraph out of the accessibility tree, and joins the lines.
+ */
 import { computed, useTemplateRef, watch } from 'vue'
 import { usePoliteness } from '../figures/use-commentary.ts'
 import { countUpTo } from '../sorted.ts'
@@ -21,9 +24,9 @@ watch([shown, box], () => box.value?.scrollTo({ top: box.value.scrollHeight }), 
 
 <template>
   <div ref="box" v-memo="[shown, empty, politeness]" class="playground-transcript" role="log" :aria-live="politeness" :aria-label="name" tabindex="0">
-    <p v-if="shown.length === 0" class="is-event">{{ empty }}</p>
-    <p v-if="first > 0" class="is-event">Go back in time to see the {{ first }} earlier lines.</p>
-    <p v-for="({ atMs, text, tone, lead, highlight, answeredMs = 0 }, at) in shown" :key="first + at" :class="[`is-${tone}`, highlight && `is-${highlight}`]">
+    <p v-if="shown.length === 0" role="paragraph" class="is-event">{{ empty }}</p>
+    <p v-if="first > 0" role="paragraph" class="is-event">Go back in time to see the {{ first }} earlier lines.</p>
+    <p v-for="({ atMs, text, tone, lead, highlight, answeredMs = 0 }, at) in shown" :key="first + at" role="paragraph" :class="[`is-${tone}`, highlight && `is-${highlight}`]">
       <button v-if="hasClock" type="button" class="playground-time" tabindex="-1" title="Go to this moment" @click="emit('go', atMs)">{{ formatTime(atMs) }}</button>
       <span><b v-if="lead">{{ `${lead} ` }}</b>{{ text }}<em v-if="answeredMs > nowMs"> no reply yet</em></span>
     </p>
