@@ -7,6 +7,7 @@ import { readText } from '../../chapters/commands/files/text-file.ts'
 import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
 import { builtSite } from './built-sites.ts'
+import { contrastOf, GRAPHIC_CONTRAST_MIN } from './contrast.ts'
 import { openExample, press, replaceCode, run, visit } from './example-reader.ts'
 import { inBrowser } from './in-browser.ts'
 import { changeScene, findScene, lastSentenceOf, sentenceOf } from './scene-reader.ts'
@@ -123,6 +124,12 @@ test('the cluster of the Raft opening fits below the header, with all its contro
   const { page } = await book.open({ viewport: LAPTOP })
   await visit(page, `${book.site.address}/05-raft/`)
   expect((await page.locator('.cluster-full').boundingBox())?.height).toBeLessThanOrEqual(LAPTOP.height - HEADER_PX)
+})
+
+test.each(['light', 'dark'] as const)('rejected calls have enough contrast in the %s theme', async (colorScheme) => {
+  const scene = await open({ path: '/06-resilience/6.2-circuit-breaker.html', example: 'spared' }, { colorScheme })
+  const dots = scene.locator('.breaker-outcomes path.is-rejected').first()
+  expect(await contrastOf(dots, 'fill')).toBeGreaterThanOrEqual(GRAPHIC_CONTRAST_MIN)
 })
 
 test('with dark forced colours, the number beside a slider is visible', { tags: 'exhaustive' }, async () => {

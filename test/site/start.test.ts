@@ -3,6 +3,7 @@ import type { Page, Route } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { settle } from './browser.ts'
 import { builtSite } from './built-sites.ts'
+import { contrastOf, GRAPHIC_CONTRAST_MIN } from './contrast.ts'
 import { openExample } from './example-reader.ts'
 import { announcements } from './figure-access.ts'
 import { inBrowser } from './in-browser.ts'
@@ -140,4 +141,14 @@ test('after a failing run, the rule and its replay both fit below the header', {
   await figure.getByText('Ada and Ben both have a ticket').waitFor()
   expect((await figure.boundingBox())?.height).toBeLessThan(768 - 60)
   expect((await figure.locator('.office-editor').boundingBox())?.y).toBeGreaterThanOrEqual(60)
+})
+
+test.each(['light', 'dark'] as const)('the cables have enough contrast in the %s theme', async (colorScheme) => {
+  const { page } = await book.open({ colorScheme, reducedMotion: 'reduce' })
+  await settle(page, `${book.site.address}/start.html`)
+  await page.getByRole('button', { name: 'Cut the cable' }).click()
+  for (const cable of ['path.is-cut', 'path:not(.is-cut)']) {
+    const contrast = await contrastOf(page.locator(`.office .cluster-links ${cable}`).first(), 'stroke')
+    expect.soft(contrast, cable).toBeGreaterThanOrEqual(GRAPHIC_CONTRAST_MIN)
+  }
 })
