@@ -18,6 +18,7 @@ const scrolledPx = (page: Page) => page.evaluate(() => scrollY)
 const topOf = (page: Page, selector: string) =>
   page.locator(selector).evaluate((element) => element.getBoundingClientRect().top)
 const scrollTo = (page: Page, selector: string) => page.locator(selector).evaluate((each) => each.scrollIntoView())
+const outline = (page: Page) => page.locator(':focus').evaluate((each) => getComputedStyle(each).outlineStyle)
 const frames = (page: Page) =>
   page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))))
 
@@ -42,6 +43,7 @@ test('a link moves the focus to the title or the anchor, and each entry of the h
 
   await page.locator('.rail-sections [href="#step-5a-5"]').press('Enter')
   await expect.poll(() => focused(page)).toBe('step-5a-5')
+  expect(await outline(page), 'the keyboard’s focus is visible after a link').toBe('solid')
   await frames(page)
   await scrollTo(page, '#step-5a-6')
   await page.goBack()
@@ -53,6 +55,67 @@ test('a link moves the focus to the title or the anchor, and each entry of the h
   await frames(page)
   expect(await topOf(page, '#step-5a-6')).toBeCloseTo(81, -1)
   expect((await heard()).at(-1)).toContain('Electing a leader')
+})
+
+test.each([
+  ['a fold’s title', '.minikv-task summary'],
+  ['a listing', '.prose pre:visible'],
+  ['a heading', '#step-5a-6'],
+])('at a restored place that starts with %s, nothing has an outline, and Space scrolls', async (_, selector) => {
+  const { page } = await book.open()
+  await settle(page, book.site.address + ELECTION)
+  const block = page.locator(selector).first()
+  await block.evaluate((element) => scrollBy(0, element.getBoundingClientRect().top - 5))
+  await reload(page)
+  expect(await block.evaluate((element) => element.matches(':focus, :focus > *'))).toBe(true)
+  expect(await outline(page)).toBe('none')
+  const before = await scrolledPx(page)
+  await page.keyboard.press('Space')
+  await expect.poll(() => scrolledPx(page)).toBeGreaterThan(before + 300)
+  expect(await page.locator('main details[open]').count()).toBe(0)
+})
+
+test('a duplicate of the tab opens at the reader’s place, with the folds that are open', async () => {
+  const { page } = await book.open()
+  await settle(page, book.site.address + ELECTION)
+
+  /** Copies what the browser copies: the entry's state and the session's storage. */
+  async function duplicate(): Promise<Page> {
+    await frames(page)
+    const copied = await page.evaluate(() => ({ state: history.state, stored: { ...sessionStorage } }))
+    const { page: copy } = await book.open()
+    await copy.addInitScript(({ state, stored }) => {
+      history.replaceState(state, '')
+      Object.assign(sessionStorage, stored)
+    }, copied)
+    await settle(copy, page.url())
+    return copy
+  }
+
+  await scrollTo(page, '#step-5a-6')
+  expect(await topOf(await duplicate(), '#step-5a-6')).toBeCloseTo(await topOf(page, '#step-5a-6'), -1)
+  await page.locator('#step-5a-6 ~ .minikv-task summary').first().dispatchEvent('click')
+  expect(await (await duplicate()).locator('main details[open]').count()).toBe(1)
+})
+
+test('the place survives a reload that ends at the browser’s error page, but a new visit starts at the top', async () => {
+  const { page, complaints } = await book.open()
+  await settle(page, book.site.address + ELECTION)
+  await scrollTo(page, '#step-5a-6')
+  await page.route(page.url(), (route) => route.abort('connectionrefused'), { times: 1 })
+  const errorPage = page.waitForEvent('framenavigated')
+  await expect(page.reload()).rejects.toThrow('ERR_CONNECTION_REFUSED')
+  await errorPage
+  complaints.length = 0
+  for (const which of ['first', 'second']) {
+    await reload(page)
+    expect(await focused(page), `the ${which} reload after the error`).toBe('step-5a-6')
+    expect(await topOf(page, '#step-5a-6')).toBeCloseTo(81, -1)
+  }
+
+  await page.goto('about:blank')
+  await settle(page, book.site.address + ELECTION)
+  expect(await scrolledPx(page)).toBe(0)
 })
 
 test('after a link to the anchor that the address already has, a reload stays at that anchor', {

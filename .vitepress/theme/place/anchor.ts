@@ -12,8 +12,12 @@ export function reveal(fold: HTMLDetailsElement): void {
   fold.classList.add('is-revealed') // a hidden fold stays visible when the reader closes it
 }
 
-/** Makes Tab and a screen reader continue from the element, which need not be a control. */
-export function focusOn(element: HTMLElement): void {
+/**
+ * Makes Tab and a screen reader continue from the element, which need not be a control. A heading gets an outline only
+ * after a link, because after a page load the browser would also show it to a reader who uses a mouse.
+ */
+export function focusOn(element: HTMLElement, isFollowedLink: boolean): void {
+  if (element instanceof HTMLHeadingElement) element.toggleAttribute('data-arrival', !isFollowedLink)
   if (element.tabIndex < 0 && !element.hasAttribute('tabindex')) {
     element.tabIndex = -1
     element.dataset.arrival = ''

@@ -7,7 +7,7 @@ import { announce } from '../announce.ts'
 import { anchorText } from '../scroll-anchor.ts'
 import { focusOn, revealAnchor } from './anchor.ts'
 import { hadInput, hold } from './hold.ts'
-import { currentPlace, openFoldsOf, type Place, scrollToPlace } from './place.ts'
+import { currentPlace, focusTargetOf, openFoldsOf, type Place, scrollToPlace } from './place.ts'
 import { assignKey, currentKey, SavedPlaces } from './saved-places.ts'
 
 export class Navigation {
@@ -33,6 +33,7 @@ export class Navigation {
   start(): void {
     const isRevisit = currentKey() !== undefined
     this.recall()
+    if (!isRevisit && isReload()) this.#returnedTo = this.#places.load(location.href)
     this.#key = currentKey() ?? assignKey()
     // Under `npm start`, the page has finished loading before it has a title or any text.
     if (import.meta.env.DEV) announce(this.#route.data.title)
@@ -41,14 +42,17 @@ export class Navigation {
       return
     }
     if (isRevisit && !this.hasReturned) scrollTo(0, 0)
-    if (this.hasReturned || location.hash !== '') this.#show()
+    if (this.hasReturned || location.hash !== '') this.#show(false)
     if (import.meta.env.DEV && this.hasReturned) hideFragmentBriefly()
   }
 
   save(): void {
-    const isUnmoved = this.#holding?.signal.aborted === false // the place or the anchor may not have loaded yet
-    if (this.#key === undefined || (isUnmoved && (this.hasReturned || scrollY === 0))) return
-    this.#places.save(this.#key, currentPlace())
+    if (this.#key !== undefined) this.#saveAs(this.#key)
+  }
+
+  /** A reload may end at Chromium's error page, which drops the entry's key. The next reload has only the address. */
+  saveForReload(): void {
+    if (this.#key !== undefined) this.#saveAs(location.href)
   }
 
   leave(): void {
@@ -71,25 +75,38 @@ export class Navigation {
     this.#shownPath = this.#route.path
     this.#key = currentKey() ?? assignKey()
     if (!this.hasReturned && (isNewPage || location.hash === '')) scrollTo(0, 0)
-    if (this.hasReturned || location.hash !== '') this.#show()
+    if (this.hasReturned || location.hash !== '') this.#show(isFollowedLink)
     const hasMoved = document.activeElement !== focusedBefore
-    if (title !== null && !hasMoved && (isNewPage || (isFollowedLink && location.hash === ''))) focusOn(title)
+    if (title !== null && !hasMoved && (isNewPage || (isFollowedLink && location.hash === '')))
+      focusOn(title, isFollowedLink)
     if (isNewPage && document.activeElement !== title) announce(this.#route.data.title)
   }
 
+  #saveAs(key: string): void {
+    const isUnmoved = this.#holding?.signal.aborted === false // the place or the anchor may not have loaded yet
+    if (isUnmoved && this.#returnedTo !== undefined) this.#places.save(key, this.#returnedTo)
+    else if (!isUnmoved || scrollY !== 0) this.#places.save(key, currentPlace())
+  }
+
   /** Scrolls to the place or the anchor, and moves the focus there once it has loaded. */
-  #show(): void {
+  #show(isFollowedLink: boolean): void {
     let focused: HTMLElement | undefined
     this.#holding?.abort()
     this.#holding = hold(() => {
       const place = this.#returnedTo
       if (place !== undefined) openFoldsOf(place)
       const target = place === undefined ? scrollToAnchor() : scrollToPlace(place)
-      if (target !== undefined && focused === undefined) focusOn(target)
+      if (target !== undefined && focused === undefined)
+        focusOn(place === undefined ? target : focusTargetOf(target), isFollowedLink)
       focused ??= target
       return target
     })
   }
+}
+
+/** Chromium reports the reload of its error page as a new visit, so this compares addresses. Safari 17 lacks the API. */
+function isReload(): boolean {
+  return window.navigation?.activation?.from?.url === location.href
 }
 
 function scrollToAnchor(): HTMLElement | undefined {

@@ -64,6 +64,11 @@ export function scrollToPlace({ marks }: Place): HTMLElement | undefined {
   return undefined
 }
 
+/** Returns what gets the focus at a place's block. A fold's title or a listing would take Space from the page. */
+export function focusTargetOf(block: HTMLElement): HTMLElement {
+  return block.matches('summary, pre') ? (block.parentElement ?? block) : block
+}
+
 function allOf(selector: string): readonly HTMLElement[] {
   return [...document.querySelectorAll<HTMLElement>(selector)].filter((each) => each.closest(CHANGING) === null)
 }

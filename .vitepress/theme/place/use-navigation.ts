@@ -43,10 +43,14 @@ export function useNavigation(onLeave: () => void): void {
       navigation.recall()
       if (state === null) navigation.arrive(false) // the reader has typed another fragment, which the router ignores
     })
+    // A duplicate of the tab gets a copy of the storage, without any event in this tab.
+    document.addEventListener('scrollend', () => navigation.save())
+    document.addEventListener('toggle', () => navigation.save(), { capture: true })
     // A phone may discard a hidden tab without a `pagehide`.
     document.addEventListener('visibilitychange', () => navigation.save())
     addEventListener('pagehide', () => {
       navigation.save()
+      navigation.saveForReload()
       // A built page shows its text before its scripts run, and the browser's guess is better than the top.
       if (import.meta.env.PROD) history.scrollRestoration = 'auto'
     })
