@@ -86,6 +86,6 @@ async function checkGroupConfig(keys: RetryingClient, { group, log, partitions }
   if (isHeld || found === wanted) return
   const [before, count] = found.split(' ')
   throw new Error(
-    `the group was created with ${count} partitions of ${before}, not ${partitions} of ${log}; use another group name`,
+    `the group was created with ${count} partitions of ${before}, not ${partitions} of ${log}; change that back, or start over with new names for both the group and the log`,
   )
 }
