@@ -107,9 +107,16 @@ function failure(
   )
 }
 
-/** Parses a list of prefixes such as `order:,cart:`. Also accepts the Redis style: `order:*`, and `*` for all keys. */
+/**
+ * Parses a list of prefixes such as `order:,cart:`. Also accepts the Redis style: `order:*`, and `*` for all keys. Throws a
+ * `UsageError` for a blank item, which a stray comma or an unset shell variable leaves.
+ */
 function parseGrants(right: GrantJson['right'], flags: Flags): readonly GrantJson[] {
   const prefixes = flags[right]?.split(',') ?? []
+  if (prefixes.some((prefix) => prefix.trim() === ''))
+    throw new UsageError(
+      `--${right} ${quoteText(prefixes.join())} has an empty prefix, which would match every key. Remove it, or write * to grant all keys. Nothing was changed`,
+    )
   return prefixes.map((prefix) => ({ right, prefix: prefix.replace(/\*$/, '') }))
 }
 

@@ -5,6 +5,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { AdminClient } from '#operations/admin/admin-client.node'
 import { manageUsers } from '#operations/users/command.node'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
+import { ScriptedNodes } from '../cli/scripted-nodes.ts'
 
 test('a user and a folder may have spaces in their names', async () => {
   const parent = temporaryFolder('user')
@@ -34,4 +35,16 @@ test('user list escapes the control characters of a prefix', async () => {
   const nodes = [{ id: 'a', forHttp: { host: 'a', port: 1 } }]
   await manageUsers(new AdminClient(6380, undefined, { pass, nodes }), 'list', {})
   expect(log.mock.calls).toEqual([[String.raw`ada may read café:*, "\u001b[2J\nroot"*, "\u202e\u009b"*`]])
+})
+
+test.each([
+  ['add', 'read', 'order:,'],
+  ['add', 'write', ',order:'],
+  ['change', 'read', 'order:,,cart:'],
+  ['change', 'write', 'order:, '],
+])('user %s rejects the empty prefix in --%s %j, and sends no request', async (action, flag, prefixes) => {
+  const nodes = new ScriptedNodes(() => [200, { name: 'ada', grants: [] }])
+  const [text] = await nodes.finish(manageUsers(nodes.client, `${action} ada`, { [flag]: prefixes }))
+  expect(text).toContain(`--${flag} "${prefixes}" has an empty prefix, which would match every key`)
+  expect(nodes.requests).toEqual([])
 })
