@@ -56,6 +56,8 @@ export class Authenticator {
   authenticate(credentials: Credentials, settle: (found: Principal | NotDone) => void): void {
     const { name, secret, from } = credentials
     const { digestOf, fileDigestsOf, areSame, operator } = this.#digests
+    // A blank token is no secret, even if its digest is configured because someone hashed an empty file.
+    if (secret.trim() === '') return settle(this.#reject(credentials, 'wrong_token'))
     const digest = digestOf(secret)
     const isOperator = (candidate: string) =>
       (name ?? OPERATOR) === OPERATOR && operator.filter((each) => areSame(each, candidate)).length > 0

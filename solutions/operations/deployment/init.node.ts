@@ -96,10 +96,7 @@ export async function init(typed: readonly string[], build: () => Uint8Array = b
   requireFreeFolders(folder, added)
   const { settings, worker } = await clusterSettings(folder, present, wanted)
   const hasOperator = existsSync(join(folder, OPERATOR))
-  if ((hasOperator || present.members.length > 0) && !existsSync(join(folder, TOKEN_FILE)))
-    throw new UsageError(
-      `${join(folder, TOKEN_FILE)} is missing, and the nodes of ${cluster} accept no other token. Restore it and run the command again`,
-    )
+  if (hasOperator || present.members.length > 0) await requireToken(join(folder, TOKEN_FILE), cluster)
   const isNew = !hasOperator && !existsSync(join(folder, AUTHORITY))
   const authority = isNew ? await createAuthority(cluster) : await readAuthority(folder)
   const { signer, trusted } = await trustAt(folder, authority)
@@ -140,6 +137,14 @@ export async function init(typed: readonly string[], build: () => Uint8Array = b
   const reported = all.members.filter((member) => added.includes(member) || unlisted.includes(member))
   reportNodes(folder, reported, etcd === undefined ? all.founders : all.members.map(({ id }) => id))
   if (added.length > 0) await warnIfUntrusted(folder, signer)
+}
+
+/** Throws a `UsageError` unless the file has the operator's token, whose digest a new node needs. */
+async function requireToken(file: string, cluster: string): Promise<void> {
+  if (existsSync(file) && (await readText(file)).trim() !== '') return
+  throw new UsageError(
+    `${file} is ${existsSync(file) ? 'empty' : 'missing'}, and the nodes of ${cluster} accept no other token. Restore it and run the command again`,
+  )
 }
 
 /** Throws a `UsageError` if the folder of a new node would collide with another folder, even on a case-insensitive disk. */

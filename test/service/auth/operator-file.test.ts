@@ -63,3 +63,18 @@ test.each([
   expect(await service.ask('GET /users', 'secret')).toEqual([200, { users: [] }])
   expect((await service.ask('GET /users', 'secre'))[0]).toBe(401)
 })
+
+test.each([
+  ['nothing', '', ''],
+  ['a line feed', '\n', ''],
+  ['a line feed, which the client sends too', '\n', '\n'],
+  ['a space', ' \n', ' '],
+  ['an empty line in UTF-16', Buffer.from('\ufeff\r\n', 'utf16le'), ''],
+])('the SHA-256 of a token file with %s admits nobody', async (_, content, password) => {
+  const service = new ProtectedService(undefined, 1, createHash('sha256').update(content).digest('hex'))
+  const quoted = JSON.stringify(password)
+  const replies = await service.connect()(`AUTH ${quoted}`, `HELLO 3 AUTH operator ${quoted}`, 'GET salary')
+  expect(replies.match(/-[A-Z]+/g)).toEqual(['-WRONGPASS', '-WRONGPASS', '-NOAUTH'])
+  const authorization = `Basic ${btoa(`operator:${password}`)}`
+  expect((await service.send('GET /users', { authorization })).status).toBe(401)
+})

@@ -71,6 +71,9 @@ test('init completes an interrupted run, and never replaces a missing CA or toke
   for (const path of ['c', 'operator/nodes']) rmSync(join(blue, path), { recursive: true })
   await kv.json('init', blue, '10.0.0.1', '10.0.0.2', '10.0.0.3')
   expect(read('c/node.json')).toBe(settings)
+  writeFileSync(join(blue, 'operator/token'), '\n')
+  await expect(kv.run('init', blue, '10.0.0.4')).rejects.toThrow(`${join(blue, 'operator/token')} is empty`)
+  writeFileSync(join(blue, 'operator/token'), 'restored')
   for (const path of ['authority', 'operator/token']) {
     rmSync(join(blue, path), { recursive: true })
     await expect(kv.run('init', blue, '10.0.0.4')).rejects.toThrow(`${join(blue, path)} is missing`)
