@@ -14,7 +14,7 @@ import {
   withSubcommands,
 } from '#key-value-service/redis/handler'
 import { REDIS_VERSION } from '#key-value-service/redis/info-command'
-import { PRINCIPAL, type Principal } from '#key-value-service/service'
+import { type NotDone, PRINCIPAL, type Principal } from '#key-value-service/service'
 import { integerOf } from '#key-value-service/store/integer'
 import type { Command } from '#networking/resp/command-reader'
 import { errorReply, OK, type Reply, textReply } from '#networking/resp/reply'
@@ -80,10 +80,15 @@ function authenticate(
   return {
     kind: 'wait',
     begin(_, settle) {
-      access.authenticate(credentials, (found) => {
+      const finish = (found: Principal | NotDone) => {
         const answer =
           'kind' in found ? (found.denied === 'unknown' ? WRONG_PASSWORD : replyTo(found)) : logIn(client, found, done)
         queueMicrotask(() => settle(answer))
+      }
+      access.authenticate(credentials, (found) => {
+        if ('kind' in found) return finish(found)
+        // This node may have cached a removed user, and commands without keys, such as `INFO`, would not notice.
+        access.confirm(found, (refusal) => finish(refusal ?? found))
       })
       return () => {}
     },

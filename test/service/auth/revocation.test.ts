@@ -106,6 +106,20 @@ test('a node that is cut off shows a removed user its status but no keys, until 
   expect(await statusOf(other, 'GET /cluster', token)).toBe(401)
 })
 
+test.each(['AUTH', 'AUTH ada', 'HELLO 3 AUTH ada'])('another node rejects %s of a removed user', async (command) => {
+  await one.ask('DELETE /users/ada')
+  expect(await other.connect()(`${command} ${token}`, 'INFO')).toMatch(/^-WRONGPASS [^|]*\|-NOAUTH/)
+})
+
+test('if the cluster does not respond, the operator logs in at once, and a known user after 300 ms', async () => {
+  store.query = () => {}
+  expect(await other.connect()(`AUTH ${OPERATOR_TOKEN}`)).toBe('+OK')
+  const send = other.connect()
+  expect(await send(`AUTH ${token}`, 'PING')).toBe('')
+  await other.clock.advance(300)
+  expect(await send()).toBe('+OK|+PONG')
+})
+
 test('users that two nodes add at the same time both exist', async () => {
   await Promise.all([one.add('ben'), other.add('eve')])
   expect((await one.ask('GET /users'))[1]).toMatchObject({ users: { length: 3 } })
