@@ -4,12 +4,15 @@
  */
 
 import { randomInt } from 'node:crypto'
+import { setImmediate } from 'node:timers/promises'
 import { parseAddress } from '#key-value-service/address'
 import { ELECTION_TIMEOUT } from '#key-value-service/limits/node-limits'
 import type { LogEvent } from '#key-value-service/log-record'
 import { suspendTimer } from '#key-value-service/process/machine-sleep.node'
 import { bootstrapOrJoin } from '#key-value-service/replica/bootstrap'
+import { decodeEntry } from '#key-value-service/replica/log-command'
 import { Replica, type ReplicaOptions } from '#key-value-service/replica/replica'
+import { requireVersion } from '#key-value-service/replica/required-types'
 import { loadStore } from '#key-value-service/replica/snapshots'
 import { Watches } from '#key-value-service/watch/watches'
 import { Random } from '#message-passing/random'
@@ -25,6 +28,9 @@ import type { Saved } from '#raft/disk/storage'
  * 100 ms.
  */
 const SEGMENT_BYTES_MAX = 4 * 1_024 * 1_024
+
+/** How much of the log is decoded in one turn of the event loop, which the node's other replicas share. */
+const DECODED_BYTES_MAX = 256 * 1_024
 
 type Derived = 'random' | 'storage' | 'snapshots' | 'store' | 'wallClockMs' | 'sleptMs'
 
@@ -54,6 +60,7 @@ export async function openReplica(options: OpenReplicaOptions): Promise<OpenRepl
   const { id, clock, atTurnEnd } = rest
   onStartupStep?.('reading its log')
   const storage = await CompactingStorage.open(folders, { onFatal, segmentBytesMax: SEGMENT_BYTES_MAX })
+  await requireVersionsInLog(storage.saved)
   const dependencies = { storage, random: new Random(randomInt(2 ** 32)) }
   const isFounder = rest.founders?.includes(id) ?? true
   onStartupStep?.(isFounder ? 'waiting for all founding members to start' : 'waiting to be added to the cluster')
@@ -81,6 +88,22 @@ export async function openReplica(options: OpenReplicaOptions): Promise<OpenRepl
     onLog: (...event) => atTurnEnd(() => onLog(...event)), // Deferred, because the constructor may already report events.
   })
   return { replica, watches }
+}
+
+/**
+ * Rejects with `UnreadableCommand` if the log enables a command version that this release does not know. An uncommitted entry
+ * counts too: a replica learns what is committed only from its group, and by then it has voted and appended to the log.
+ */
+async function requireVersionsInLog(saved: Saved | undefined): Promise<void> {
+  let bytesInTurn = 0
+  for (const { command } of saved?.log.entries ?? []) {
+    if (command === undefined || isConfiguration(command)) continue
+    for (const update of decodeEntry(command).updates) if (update.kind === 'allow') requireVersion(update.version)
+    bytesInTurn += command.length
+    if (bytesInTurn < DECODED_BYTES_MAX) continue
+    bytesInTurn = 0
+    await setImmediate()
+  }
 }
 
 /**

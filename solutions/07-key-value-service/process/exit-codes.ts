@@ -5,6 +5,7 @@ import { EngineFailed } from '#key-value-service/config/storage-layout'
 import { DirectoryRefused, toDirectoryError } from '#key-value-service/process/data-directory-errors'
 import { isDiskFull } from '#key-value-service/replica/full-disk'
 import { UnreadableCommand } from '#key-value-service/replica/log-command'
+import { UnsupportedFormat } from '#key-value-service/store/snapshot'
 import { CertificateRefused } from '#networking/certificate'
 import { ListenFailed } from '#networking/transport'
 import { SnapshotCorrupt } from '#raft/disk/snapshot-file'
@@ -75,6 +76,9 @@ function describeFailure(error: unknown, path: string): Omit<Failure, 'isDiskFul
   if (error instanceof SnapshotCorrupt) {
     const remedy = 'Restore this file from an intact copy'
     return { exitCode: EXIT.log, line: `${path}: ${error.message}. ${remedy}. ${WITHOUT_COPY}` }
+  }
+  if (error instanceof UnsupportedFormat) {
+    return { exitCode: EXIT.log, line: `${path} was written by a newer release: ${error.message}` }
   }
   if (error instanceof UnreadableCommand) {
     return { exitCode: EXIT.log, line: `${path} has an entry that can't be read: ${error.message}` }

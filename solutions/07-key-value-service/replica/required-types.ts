@@ -1,9 +1,9 @@
 /**
- * Stops a replica that lacks a value type which its log or its snapshot needs. If the replica skipped such an entry, its state
- * would silently differ from that of the other replicas.
+ * Stops a replica that lacks a value type or a command version which its log or its snapshot needs. If the replica skipped such
+ * an entry, or applied it by older rules, its state would silently differ from that of the other replicas.
  */
 import type { LogOperation } from '#key-value-service/operation'
-import { SETTINGS_VERSION } from '#key-value-service/peers/messages'
+import { COMMAND_VERSION_MAX, SETTINGS_VERSION } from '#key-value-service/peers/messages'
 import { UnreadableCommand } from '#key-value-service/replica/log-command'
 import type { Store } from '#key-value-service/store'
 import { MOVE_TYPE } from '#key-value-service/store/move'
@@ -45,4 +45,12 @@ export function missingType(name: string): UnreadableCommand {
   return new UnreadableCommand(
     `this program does not support the value type ${JSON.stringify(name)}; start the node with the program that wrote the data`,
   )
+}
+
+/** Throws `UnreadableCommand` if this release does not know the rules of a command version. */
+export function requireVersion(version: number): void {
+  if (version > COMMAND_VERSION_MAX)
+    throw new UnreadableCommand(
+      `written by a newer release: command version ${version}; this one supports up to ${COMMAND_VERSION_MAX}. Start the node with the newer release`,
+    )
 }

@@ -7,7 +7,7 @@
  * three or four times, because of the overhead per entry.
  */
 import { isDiskFull } from '#key-value-service/replica/full-disk'
-import { missingType } from '#key-value-service/replica/required-types'
+import { missingType, requireVersion } from '#key-value-service/replica/required-types'
 import { Store } from '#key-value-service/store'
 import { restore, snapshotChunks } from '#key-value-service/store/snapshot'
 import { findType, type ValueTypes } from '#key-value-service/store/value-type'
@@ -42,7 +42,7 @@ export interface SnapshotsOptions {
  */
 const RETRY_FRACTION = 1 / 8
 
-/** Returns a store with the snapshot's state, or an empty one. Rejects if the snapshot has a value type that the store lacks. */
+/** Returns a store with the snapshot's state, or an empty one. Rejects if a value type or the command version is unknown. */
 export async function loadStore(snapshot: Snapshot | undefined, types?: ValueTypes): Promise<Store> {
   const store = new Store(types)
   const requireType = (name: string): void => {
@@ -50,6 +50,7 @@ export async function loadStore(snapshot: Snapshot | undefined, types?: ValueTyp
     if (store.types !== undefined && findType(store.types, name) === undefined) throw missingType(name)
   }
   if (snapshot !== undefined) await restore(store, readChunks(snapshot), requireType)
+  requireVersion(store.commandVersion)
   return store
 }
 

@@ -14,7 +14,7 @@ import { decodeEntry, SHARED_BYTES_MAX } from '#key-value-service/replica/log-co
 import type { Members } from '#key-value-service/replica/members'
 import type { ReplicaOptions } from '#key-value-service/replica/options'
 import { ReadIndexQueue } from '#key-value-service/replica/read-index-queue'
-import { requireTypes } from '#key-value-service/replica/required-types'
+import { requireTypes, requireVersion } from '#key-value-service/replica/required-types'
 import { ENTRY_BYTES, loadStore, Snapshots } from '#key-value-service/replica/snapshots'
 import { storeLacksCommand, UNKNOWN_TO_STORE } from '#key-value-service/replica/version-gate'
 import type { StorageStatus } from '#key-value-service/service'
@@ -198,6 +198,7 @@ export class StateMachine {
   }
 
   #applyUpdate(atMs: number, update: LogCommand, origin: ServerId, serial: number): Answer {
+    if (update.kind === 'allow') requireVersion(update.version)
     if (update.kind === 'configure') {
       configure(this.store, { quotaBytes: update.quotaBytes, types: update.types })
       this.#options.onReconfigured()

@@ -207,8 +207,11 @@ function withOthers(entries: readonly StoreEntry[], others: Map<string, Other>):
 
 function parseFormat([format = 0]: Uint8Array): number {
   if (format >= PLAIN_FORMAT && format <= FORMAT) return format
-  throw new Error(`unsupported snapshot format ${format}; this release reads up to ${FORMAT}`)
+  throw new UnsupportedFormat(`unsupported snapshot format ${format}; this release reads up to ${FORMAT}`)
 }
+
+/** A snapshot has a format that this release does not know, so a newer release wrote it. */
+export class UnsupportedFormat extends Error {}
 
 function decodePlain(chunk: Uint8Array): Infer<typeof ChunkSchema> {
   const { nowMs, entries } = read(PlainChunk.decode(chunk))

@@ -2,10 +2,17 @@
 
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { type OpenReplicaOptions, openReplica } from '#key-value-service/node/open-replica.node'
+import { COMMAND_VERSION_MAX } from '#key-value-service/peers/messages'
+import { exitStatusOf } from '#key-value-service/process/exit-codes'
+import { encodeEntries, encodeUpdate } from '#key-value-service/replica/log-command'
+import { Store } from '#key-value-service/store'
+import { snapshotChunks } from '#key-value-service/store/snapshot'
 import { Random } from '#message-passing/random'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import type { Transport } from '#networking/transport'
+import { CompactingStorage } from '#raft/disk/compacting-storage'
 import type { Folders } from '#raft/disk/generation-folder'
+import { writeSnapshot } from '#raft/disk/snapshot-file'
 import { SimulatedFolders } from '#raft/simulated/folders'
 import { fromText } from '../../07-key-value-service/fixtures/store-bytes.ts'
 import { increment, set } from '../../07-key-value-service/fixtures/store-fixture.ts'
@@ -40,6 +47,45 @@ test('a node that restarts continues from its snapshot', async () => {
   await run(folders.open())
   expect(folders.names).toEqual([expect.stringMatching(/^log-/)])
   expect((await run(folders.open())).outcome).toEqual({ kind: 'number', number: 2n })
+})
+
+const NEWER = COMMAND_VERSION_MAX + 1
+const SAVE = { kind: 'save', save: 1, term: 1, votedFor: 'a' } as const
+
+/** Saves a log whose only entry has a write, and then enables this command version. */
+async function saveLog(storage: CompactingStorage, version: number): Promise<void> {
+  const updates = [increment('n'), { kind: 'allow', version } as const]
+  const requests = updates.map((update, serial) => ({ serial, update: encodeUpdate(update) }))
+  const entries = encodeEntries(1, 'a', requests, true).map((command) => ({ term: 1, command }))
+  await new Promise<void>((done) => storage.save({ ...SAVE, from: 1, entries }, done))
+}
+
+async function saveSnapshot(storage: CompactingStorage, chunks: Iterable<Uint8Array>): Promise<void> {
+  const start = { index: 1, term: 1 }
+  await writeSnapshot(await storage.draft(start), chunks)
+  await new Promise<void>((done) => storage.save({ ...SAVE, start, from: 1, entries: [] }, done))
+}
+
+async function contentsOf(folders: Folders): Promise<ReadonlyMap<string, Uint8Array>> {
+  const contents = new Map<string, Uint8Array>()
+  for (const folder of await folders.list()) {
+    const disk = await folders.open(folder)
+    for (const file of await disk.list()) contents.set(`${folder}/${file}`, (await disk.read(file)).slice())
+  }
+  return contents
+}
+
+test.each<[string, (storage: CompactingStorage) => Promise<void>]>([
+  [`command version ${NEWER} in its log`, (storage) => saveLog(storage, NEWER)],
+  [`command version ${NEWER} in its snapshot`, (storage) => saveSnapshot(storage, snapshotChunks(new Store(), NEWER))],
+  ['a snapshot of a newer format', (storage) => saveSnapshot(storage, [Uint8Array.of(200)])],
+])('a node with %s exits with code 6, and changes no file', async (_, save) => {
+  const folders = new SimulatedFolders().open()
+  await save(await CompactingStorage.open(folders, { onFatal: vi.fn() }))
+  const before = await contentsOf(folders)
+  const failure = await start(folders).catch((error: unknown) => exitStatusOf(error, 'data'))
+  expect(failure).toMatchObject({ exitCode: 6, line: expect.stringContaining('written by a newer release') })
+  expect(await contentsOf(folders)).toEqual(before)
 })
 
 test.each([

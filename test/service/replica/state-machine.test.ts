@@ -1,6 +1,7 @@
 /** What a replica's state keeps and drops when it takes a snapshot, installs one, or begins a restore. */
 import { expect, test, vi } from 'vitest'
 import type { Answer, LogCommand, Write } from '#key-value-service/operation'
+import { COMMAND_VERSION_MAX } from '#key-value-service/peers/messages'
 import type { Peers } from '#key-value-service/peers/peers'
 import { encodeEntries, encodeUpdate } from '#key-value-service/replica/log-command'
 import { Members } from '#key-value-service/replica/members'
@@ -57,6 +58,16 @@ function replica(logBytesMin = Infinity, isAwaited = true) {
   }
   return { clock, peers, members, machine, answers, snapshot, apply }
 }
+
+test('a running replica stops at a command version that it does not know, in an entry or in the leader’s snapshot', async () => {
+  const [leader, follower] = [replica(1), replica()]
+  const version = COMMAND_VERSION_MAX + 1
+  const message = `written by a newer release: command version ${version}`
+  expect(() => follower.apply([{ kind: 'allow', version }])).toThrow(message)
+  leader.machine.store.commandVersion = version
+  leader.apply([increment('n')])
+  await expect(follower.machine.prepare(await leader.snapshot)).rejects.toThrow(message)
+})
 
 test('a snapshot carries the members, and its receiver learns who has joined and who has left', async () => {
   const [leader, follower] = [replica(1), replica()]
