@@ -9,6 +9,7 @@ import { AwakeClock } from '#operations/admin/awake-clock.node'
 import { report } from '#operations/cli/report.node'
 import { settingsAt } from '#operations/deployment/cluster-folder.node'
 import { protectSoleFounder } from '#operations/deployment/sole-founder.node'
+import { redirectWarning } from '#operations/membership/change-members.node'
 
 /** How long the request is retried. This is long enough for an election after the leader has failed. */
 const RETRY_PERIOD_MS = 10_000
@@ -27,7 +28,7 @@ export async function joinCluster(
   _flags: Flags = {},
   clock: Clock = new AwakeClock(),
 ): Promise<void> {
-  const { id, members, founders, etcd } = settingsAt(folder)
+  const { id, members, founders, etcd, shards, copies } = settingsAt(folder)
   const done = (role: string, changed: boolean, text: string) => report({ node: id, role, changed }, text)
   if (etcd !== undefined)
     return done(
@@ -56,6 +57,8 @@ export async function joinCluster(
         return done('voter', false, `${id} is already a voting member`)
       if (status.learners?.some((learner) => learner.id === id))
         return done('learner', false, `${id} is already a learner, and becomes a voter once it runs and has caught up`)
+      const warning = redirectWarning({ shards, copies }, status.members.length + (status.learners?.length ?? 0))
+      if (warning !== undefined && !wasSent) console.error(warning)
       wasSent = true
       await nodes.ask(`/cluster/members/${encodeURIComponent(id)}`, { method: 'PUT', body: formatAddress(address) })
       return done('learner', true, `${id} was added as a learner, and becomes a voter once it runs and has caught up`)
