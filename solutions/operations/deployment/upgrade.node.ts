@@ -10,11 +10,13 @@ import { UsageError } from '#key-value-service/address'
 import { commandHint } from '#key-value-service/config/command-hint.node'
 import { flagsConsumedByNpm, readFlags } from '#key-value-service/config/flags.node'
 import { SETTINGS_FILE } from '#key-value-service/config/load-config.node'
+import { formatAddress } from '#networking/transport'
 import { report } from '#operations/cli/report.node'
 import { bundleProgram } from '#operations/deployment/bundle.node'
 import { formatJson, hostsAt, PROGRAM_FILE, readText, WORKER_FILE } from '#operations/deployment/cluster-folder.node'
 import { type Replacement, replaceFiles } from '#operations/deployment/replace-files.node'
 import { compileWorker, workerRecord, workerSourceOf } from '#operations/deployment/worker.node'
+import type { Member } from '#operations/local-cluster/options'
 
 const FLAGS = ['worker'] as const
 
@@ -35,6 +37,7 @@ export async function upgrade(
   const { members } = await hostsAt(folder)
   if (members.length === 0)
     throw new UsageError(`${folder} contains no host folders: create them with ${commandHint('init')}`)
+  if (given !== undefined) requireOneNodePerAddress(folder, members)
   const source = given ?? (await workerSourceOf(folder))
   const worker = source === undefined ? undefined : await compileWorker(source)
   const program = build()
@@ -58,6 +61,17 @@ export async function upgrade(
       : `${path} is already up to date: copy it to ${host} if you have not done so`,
   )
   report({ files: staged }, ...lines)
+}
+
+/** Throws a `UsageError` if a replaced node still has a folder, because its settings would overwrite those of its successor. */
+function requireOneNodePerAddress(folder: string, members: readonly Member[]): void {
+  for (const { id, forPeers } of members) {
+    const other = members.find((each) => each.id !== id && formatAddress(each.forPeers) === formatAddress(forPeers))
+    if (other !== undefined)
+      throw new UsageError(
+        `${folder} has both ${id} and ${other.id} for ${forPeers.host}, so nothing was changed: delete the folder of the removed node`,
+      )
+  }
 }
 
 /** Returns the contents of a settings file with the worker added. The operator's changes to other settings are kept. */

@@ -49,6 +49,16 @@ test('upgrade does not call a program new when it runs twice', async () => {
   }
 })
 
+test('upgrade writes no settings while a replaced node and its successor both have a folder', async () => {
+  const settings = { id: 'f', cluster: 'blue', data: 'data', listen: 'd:1', http: 'd:2', members: 'e=e:3,f=d:3' }
+  mkdirSync(join(folder, 'f'))
+  writeFileSync(join(folder, 'f', 'node.json'), JSON.stringify(settings))
+  const run = (...flags: string[]) => upgrade([folder, ...flags], () => Buffer.from('new'))
+  await expect(run('--worker', 'billing.ts')).rejects.toThrow('has both d and f for d, so nothing was changed')
+  await run()
+  expect(programs(), 'the program is the same for both nodes').toEqual(['new', 'new'])
+})
+
 test('a secret file stays private, even if a crash has left a readable draft of it', async (context) => {
   notOnWindows(context, 'has no file modes')
   writeFileSync(`${programOf('d')}.part`, '', { mode: 0o644 })
@@ -80,4 +90,18 @@ test('join sends no change to a cluster without a majority', async () => {
   const nodes = new ScriptedNodes((request) => (request.endsWith('/ready') ? 503 : [200, { members: [] }]), 1_000)
   const [text] = await nodes.finish(joinCluster(nodes.client, join(folder, 'd'), {}, nodes.clock))
   expect([text.endsWith('d was not added'), nodes.requests.join().includes('PUT')]).toEqual([true, false])
+})
+
+test.each([
+  [1, 3, 0],
+  [1, 2, 1],
+  [0, 2, 0],
+])('join warns of MOVED %i times if 3 replicas meet %i voters and %i learners', async (count, voters, learners) => {
+  const file = join(folder, 'd', 'node.json')
+  writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), shards: '4' }))
+  const warn = vi.spyOn(console, 'error').mockReturnValue()
+  const status = { members: Array(voters).fill({ id: 'a' }), learners: Array(learners).fill({ id: 'b' }) }
+  const nodes = new ScriptedNodes(inTurn('PUT', [503, 204], [200, status]), 1_000)
+  await nodes.finish(joinCluster(nodes.client, join(folder, 'd'), {}, nodes.clock))
+  expect(warn.mock.calls).toEqual(Array(count).fill([expect.stringContaining('MOVED')]))
 })
