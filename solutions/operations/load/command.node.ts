@@ -12,6 +12,7 @@ import { report as reportResult } from '#operations/cli/report.node'
 import { type LoadReport, runLoadTest } from '#operations/load/load'
 import { VirtualUser } from '#operations/load/virtual-user.node'
 import { HTTP_PORT_OFFSET } from '#operations/local-cluster/options'
+import { pausedMs } from '#sim/awake-time.node'
 
 const FLAGS = [...ENDPOINT_FLAGS, 'rate', 'seconds', 'connections'] as const
 
@@ -62,13 +63,23 @@ export async function load(args: readonly string[]): Promise<void> {
     }
   }
   const random = new Random(randomInt(2 ** 32))
+  const pausedBeforeMs = pausedMs()
   const report = await runLoadTest(new AwakeClock(), random, { perSecond, seconds, connections }, send, printProgress)
+  const omittedMs = pausedMs() - pausedBeforeMs
   await Promise.allSettled(callers.map(({ key, to }) => to.send(['DEL', key], CLEANUP_TIMEOUT_MS)))
   for (const { to } of callers) to.close()
   const failures = byFrequency(report.failures).map(([reason, count]) => `${String(count).padStart(8)}  ${reason}`)
   const lines = [`\n${formatReport(report)}`, ...(failures.length > 0 ? ['\nfailures by reason'] : []), ...failures]
   reportResult(describeReport(report), ...lines)
+  if (omittedMs > 0) warnOfPause(omittedMs)
   if (report.gaveUp > 0) throw new AdminRequestError(`${report.gaveUp} of ${report.waits.count} users got no response`)
+}
+
+/** `AwakeClock` stops during a pause. That suits the timeouts, but hides how long real users would have waited. */
+function warnOfPause(omittedMs: number): void {
+  const warning = `this machine or this command paused, and the latencies leave out ${Math.ceil(omittedMs / 1_000)} s of that time; run the test again`
+  console.error(`warning: ${warning}`)
+  reportResult({ warnings: [warning] })
 }
 
 function printProgress(elapsedMs: number, { sent, gaveUp, failures }: LoadReport): void {
