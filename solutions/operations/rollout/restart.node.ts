@@ -43,6 +43,9 @@ const STALL_TIMEOUT_MS = 2 * READY_TIMEOUT_MS
 /** The value of `runs` for a node that has restarted since this command began. */
 const RESTARTED = 'a new start'
 
+/** The value of `runs` for a node without the setting `release`. */
+const UNNAMED = 'an unnamed release'
+
 /** Restarts all nodes or, with `--release`, those that run a different release. */
 export async function restartAll(
   nodes: AdminClient,
@@ -54,7 +57,7 @@ export async function restartAll(
     throw new UsageError('restart does not support --host: run it on the machine of the nodes, without --host')
   const first = new Map<string, string>()
   const runsOf = (status: NodeStatus) => {
-    if (release !== undefined) return status.release ?? 'an unnamed release'
+    if (release !== undefined) return status.release ?? UNNAMED
     const process = processOf(status)
     if (!first.has(status.id)) first.set(status.id, process)
     return first.get(status.id) === process ? 'as before' : RESTARTED
@@ -167,6 +170,10 @@ class Restart {
       this.#restarted.push(id)
       report({ restarted: this.#restarted })
       console.log(`${pc.bold(id)}  is back, pid ${this.#find(id).status?.pid}`)
+      if (runs === UNNAMED)
+        throw new AdminRequestError(
+          `${id} restarted with ${runs}, which cannot match --release ${this.#wanted}: name it in each node's setting "release", or omit --release`,
+        )
       if (runs !== this.#wanted)
         throw new AdminRequestError(
           `${id} restarted with ${runs} instead of ${this.#wanted}: install that release on its host first`,

@@ -12,6 +12,8 @@ beforeEach(() => {
 interface Scenario {
   /** The release that `restart` is given. A restarted node runs the release `new`. */
   readonly release?: string
+  /** Whether the nodes lack the setting `release`. */
+  readonly isUnnamed?: boolean
   readonly upgraded?: string
   readonly down?: string
   readonly catchUpMs?: number
@@ -24,7 +26,7 @@ interface Scenario {
 
 /** Node a leads. Every node has the pid 1, as in a container, and is back 5 s after it stops. */
 async function restart({ release, upgraded = '', down = '', catchUpMs = 5_000, shardLeader = 'a', ...more }: Scenario) {
-  const { voters = 'abc', stopStatus } = more
+  const { voters = 'abc', stopStatus, isUnnamed } = more
   const stoppedAtMs = new Map<string, number>()
   const nodes = new ScriptedNodes((request, nowMs) => {
     const [id = '', , path] = request.split(' ')
@@ -46,7 +48,7 @@ async function restart({ release, upgraded = '', down = '', catchUpMs = 5_000, s
     const members = [...voters].map((each) => ({ id: each }))
     const runs = stoppedAtMs.has(id) || upgraded.includes(id) ? 'new' : 'old'
     const status = { id, pid: 1, startedMs: stoppedAtMs.get(id) ?? 0, release: runs, leader: 'a', members, shards: 2 }
-    return path === '/cluster' ? [200, status] : 404
+    return path === '/cluster' ? [200, isUnnamed ? { ...status, release: undefined } : status] : 404
   }, 1_000)
   const [text, seconds] = await nodes.finish(restartAll(nodes.client, '', release ? { release } : {}, nodes.clock))
   return { text, seconds, stopped: [...stoppedAtMs.keys()].join('') }
@@ -61,6 +63,12 @@ test.each<[string, Scenario, string, RegExp]>([
     { release: 'newer' },
     'b',
     /^b restarted with new instead of newer.*Restarted: b$/,
+  ],
+  [
+    'says how to name a release if a node comes back without a name',
+    { release: 'new', isUnnamed: true },
+    'b',
+    /^b restarted with an unnamed release, which cannot match --release new: .* setting "release", or omit --release/,
   ],
   ['stops no node while one is down', { down: 'c' }, '', /^no response from c .*No node was restarted$/],
   [
