@@ -8,6 +8,7 @@
  * cluster.
  */
 import type { LogOperation, Query } from '#key-value-service/operation'
+import { toBinaryString } from '#key-value-service/store/binary-string'
 import { type Route, routeOf } from '#streams-and-shards/sharding/routing'
 import { shardOf, slotOf } from '#streams-and-shards/sharding/slots'
 
@@ -19,6 +20,13 @@ const prefixBytes = encoder.encode(PREFIX)
 export function isUsersKey(key: Uint8Array, isPrefix: boolean): boolean {
   const length = isPrefix ? Math.min(key.length, prefixBytes.length) : prefixBytes.length
   return key.length >= length && prefixBytes.subarray(0, length).every((byte, at) => key[at] === byte)
+}
+
+/** Returns the number in a users key, such as 0 for `quorum:users:{0}`, or `undefined` for any other key. */
+export function numberOfUsersKey(key: Uint8Array): number | undefined {
+  if (!isUsersKey(key, false)) return undefined
+  const [, digits] = /^\{(0|[1-9]\d*)\}$/.exec(toBinaryString(key.subarray(prefixBytes.length))) ?? []
+  return digits === undefined ? undefined : Number(digits)
 }
 
 export class UsersKeys {

@@ -9,6 +9,7 @@ import { chunkDecoder } from '#key-value-service/store/snapshot'
 import { EXPIRY_OVERHEAD_BYTES, KEY_OVERHEAD_BYTES, TYPED_VALUE_OVERHEAD_BYTES } from '#key-value-service/store/usage'
 import { errorMessage } from '#message-passing/error-message'
 import { AdminRequestError } from '#operations/admin/admin-client.node'
+import { numberOfUsersKey, UsersKeys } from '#production/auth/users-keys'
 import { KEY_PREFIX_BYTES } from '#production/etcd/key-layout'
 
 /** The marker key, which exists only while a restore is incomplete. */
@@ -72,6 +73,24 @@ export async function* partsOf(file: AsyncIterable<Uint8Array>, name: string): A
     const isKnown = error instanceof BackupRefused || (error instanceof Error && !('code' in error))
     throw new UsageError(`${name} ${isKnown ? error.message : `can't be read: ${errorMessage(error)}`}`)
   }
+}
+
+/**
+ * Gives each of a cluster's shards a copy of the users under `{0}`, and drops the backup's other copies. Those may grant revoked
+ * rights, because a cluster updates only the copies that its number of shards needs.
+ */
+export async function* withUsersForShards(
+  parts: AsyncIterable<BackupPart>,
+  shardCount: number,
+): AsyncGenerator<BackupPart, void> {
+  const usersKeys = new UsersKeys(shardCount).all
+  const toRestored = (entry: BackupEntry): readonly BackupEntry[] => {
+    const number = entry.typed === undefined ? numberOfUsersKey(entry.key) : undefined
+    if (number === undefined) return [entry]
+    return number === 0 ? usersKeys.map((key) => ({ ...entry, key })) : []
+  }
+  for await (const part of parts)
+    yield part.kind === 'entries' ? { ...part, entries: part.entries.flatMap(toRestored) } : part
 }
 
 /** A client may rewrite its announcement during a restore. That is no conflict, because either value is safe. */

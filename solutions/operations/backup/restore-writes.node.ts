@@ -95,7 +95,8 @@ export function planWrites(cluster: ClusterRequests, input: RestoreInput, status
   const defersExpiry = summary.expiryBytes > 0 && 2 * summary.usedBytes >= shards * quotaBytes
   const endsWithExpiry = defersExpiry || (summary.expiryBytes > 0 && input.piecesDone !== undefined)
   const payloadBytes = summary.usedBytes - summary.expiryBytes - summary.keys * KEY_OVERHEAD_BYTES
-  const isOneBatch = summary.keys <= 1 || (summary.keys <= keysMax && payloadBytes <= BATCH_BYTES_MAX)
+  // With several shards, even a single key can need several writes: each shard gets a copy of the users.
+  const isOneBatch = shards === 1 && (summary.keys <= 1 || (summary.keys <= keysMax && payloadBytes <= BATCH_BYTES_MAX))
 
   const write: WritePlan['write'] = async (first, onWritten) => {
     const more = Array.from({ length: shards === 1 ? 0 : CONCURRENCY - 1 }, () => new RestoreSession(cluster))

@@ -19,6 +19,7 @@ import {
   summarize,
   transactionBytesOf,
   usageOf,
+  withUsersForShards,
 } from '#operations/backup/backup-contents.node'
 import { beginRestore, describeKey, findKeyAfterWaiting } from '#operations/backup/empty-cluster.node'
 import { findProgress } from '#operations/backup/restore-progress.node'
@@ -53,7 +54,7 @@ async function restoreFrom(cluster: ClusterRequests, source: RestoreSource): Pro
   requireQuotaFor(summary, status, path)
   if (status.transactionMax !== undefined) requireFitting(summary, status.transactionMax, path)
 
-  const parts = () => partsOf(source.read(), path)
+  const parts = () => withUsersForShards(partsOf(source.read(), path), status.shards ?? 1)
   const progress = isResumed ? await findProgress(cluster, parts()) : undefined
   const revision = progress?.revision ?? (await beginRestore(cluster, summary.revision))
   const { isAtomic, write } = planWrites(cluster, { summary, parts, piecesDone: progress?.piecesDone }, status)
@@ -67,7 +68,7 @@ async function restoreFrom(cluster: ClusterRequests, source: RestoreSource): Pro
     await withProgress(cluster.clock, (show) => {
       let done = 0
       return write(session, (count) => {
-        done += count
+        done = Math.min(done + count, keys) // the cluster may need more copies of the users than the backup has
         show(`restore: wrote ${done} of ${keys} keys (${Math.floor((100 * done) / keys)}%)`)
       })
     })
