@@ -104,9 +104,15 @@ export class Navigation {
   }
 }
 
-/** Chromium reports the reload of its error page as a new visit, so this compares addresses. Safari 17 lacks the API. */
+/** A part of the browser's Navigation API, which Safari 17 and the components' version of TypeScript lack. */
+interface NavigationApi {
+  readonly activation?: { readonly from: { readonly url: string | null } | null } | null
+}
+
+/** Chromium reports the reload of its error page as a new visit, so this compares the previous page's address. */
 function isReload(): boolean {
-  return window.navigation?.activation?.from?.url === location.href
+  const api: NavigationApi | undefined = Reflect.get(window, 'navigation')
+  return api?.activation?.from?.url === location.href
 }
 
 function scrollToAnchor(): HTMLElement | undefined {
