@@ -4,6 +4,7 @@
  */
 
 import { AsyncResource, createHook } from 'node:async_hooks'
+import { isPromise } from 'node:util/types'
 import { FILE_SYSTEM } from '#sim/blind-spots'
 import type { HostProcess } from '#sim/host-process.node'
 import type { Patches } from '#sim/intercept/patches.node'
@@ -50,7 +51,7 @@ export class RealIo {
     if (type.startsWith('Simulated') || type.startsWith('HTTP') || type === 'Microtask') return
     if (FILES.test(type)) this.#begin(process, id, FILE_SYSTEM)
     else if (type === 'ZLIB') this.#trackWrites(process, id, resource)
-    else if (CRYPTO.test(type)) this.#trackJob(process, id, resource)
+    else if (CRYPTO.test(type) && !(resource instanceof AsyncResource)) this.#trackJob(process, id, resource)
     else if (ADD_ON.test(type) && !(resource instanceof AsyncResource)) this.#begin(process, id, 'a native add-on')
     else if (UNTRACKED[type] !== undefined) {
       process.os?.suspect(UNTRACKED[type])
@@ -63,10 +64,16 @@ export class RealIo {
     this.#hook.disable()
   }
 
-  /** Synchronous cryptography creates a job too, but gives it no callback. */
-  #trackJob(process: HostProcess, id: number, job: { readonly ondone?: unknown }): void {
+  /** Synchronous cryptography creates a job too. Only an asynchronous job has a callback, or returns a promise. */
+  #trackJob(process: HostProcess, id: number, job: { readonly ondone?: unknown; run?: () => unknown }): void {
+    const { run } = job
+    let result: unknown
+    job.run = () => {
+      result = run?.call(job)
+      return result
+    }
     void Promise.resolve().then(() => {
-      if (job.ondone !== undefined) this.#begin(process, id, 'asynchronous cryptography')
+      if (job.ondone !== undefined || isPromise(result)) this.#begin(process, id, 'asynchronous cryptography')
     })
   }
 
