@@ -181,11 +181,12 @@ export const MODULES: Readonly<Record<string, Readonly<Record<string, string>>>>
     'main.js': `const process = require('process'); exports.early = 1
       see(require.main === module, !module.parent, this === exports, require('./lib'), require('./esm').default)
       const load = async (name) => {import(name).catch(({ code }) => see(code))}
-      import('./esm.js').then(({ named }) => see(named) ?? load('./missing.js'))
+      import('./all.js').then(({ named }) => see(named) ?? load('./missing.js'))
       delete require.cache[require.resolve('./lib')]; require('./lib/'); return`,
     'lib/index.js': "see(require.main === module, !module.parent); exports.named = require('../main').early",
-    'esm.js': `import { createRequire } from 'module'; import lib from './lib/index.js'; export * from './lib/index.js'
+    'esm.js': `import { createRequire } from 'module'; import lib from './lib/index.js'
       export default [lib === createRequire(import.meta.url)('./lib'), import.meta.filename, import.meta.resolve('./x y')]`,
+    'all.js': "export * from './lib/index.js'",
   },
   'exports and imports in package.json': {
     'main.js': `import dual from 'dual'; import part from 'dual/parts/one'; import own from '#own/data' with { type: 'json' }

@@ -230,7 +230,7 @@ export class Loader {
     const links = this.#isShared(file, specifier) ? undefined : this.#compile(file).links
     const record =
       links === undefined
-        ? requiredModule(() => this.#require(file, specifier))
+        ? requiredModule(() => this.#require(file, specifier), !/^node:|\.json$/.test(file))
         : new EsModule({
             links,
             checksImports: this.#compile(file).checksImports,

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { simulate } from 'quorum/sim'
-import { describe, expect } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { gateRuns } from '../../harness/exhaustive.ts'
 import { DIFFERENT, MODULES, PRELUDE, SAME } from '../fidelity-programs.ts'
 import { application, CALM } from '../support.ts'
@@ -33,6 +33,20 @@ describe('the simulator', { timeout }, () => {
   gateRuns().each([...scripts, ...Object.entries(MODULES)])('agrees with Node: %s', async (_, files) => {
     const { real, simulated } = await runBoth(files)
     expect(real).not.toEqual([])
+    expect(simulated).toEqual(real)
+  })
+
+  test('agrees with this version of Node on the export `module.exports`', { tags: 'exhaustive' }, async () => {
+    const { real, simulated } = await runBoth({
+      'main.mjs': `import * as lib from './lib.cjs'; import * as os from 'os'
+        import * as data from './data.json' with { type: 'json' }; import required from './required.cjs'
+        see([lib, os, data].map((each) => 'module.exports' in each), required)`,
+      'lib.cjs': 'exports.named = 1',
+      'data.json': '{}',
+      'all.mjs': "export * from './lib.cjs'; export const own = 2",
+      'required.cjs': "module.exports = 'own' in require('./all.mjs')",
+    })
+    expect(real).toHaveLength(2)
     expect(simulated).toEqual(real)
   })
 
