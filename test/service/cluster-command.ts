@@ -43,7 +43,7 @@ export class ClusterCommand {
     const data = directory === '' ? [] : ['--data', directory]
     const program = book === undefined ? argumentsToRun(script) : [...conditionFlags, '--import', 'tsx', script]
     const args = [...program, ...subcommand, ...data, '--port', String(port), ...flags]
-    const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: '' }
+    const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: undefined }
     this.#child = spawn(process.execPath, args, { cwd: book ?? root, env, stdio: ['ignore', 'pipe', 'pipe'] })
     this.#ended = once(this.#child, 'close')
     this.#child.stderr.setEncoding('utf8').on('data', (text: string) => this.said.push(text))

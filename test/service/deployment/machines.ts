@@ -121,7 +121,7 @@ export class Machines {
 
   #spawn(command: string): ChildProcessByStdio<null, Readable, Readable> {
     const port = command.includes(' kv init ') && { npm_config_port: String(this.#port) } // npm passes it on as a flag
-    const options = { cwd: this.#folder, env: { ...this.#environment, ...port, NO_COLOR: '1', FORCE_COLOR: '' } }
+    const options = { cwd: this.#folder, env: { ...this.#environment, ...port, NO_COLOR: '1', FORCE_COLOR: undefined } }
     return spawn('sh', ['-c', `exec ${command}`], { ...options, stdio: ['ignore', 'pipe', 'pipe'] })
   }
 }
