@@ -226,6 +226,7 @@ describe('a node', () => {
   })
 
   test('as leader executes 500 commands at once, never one that it has shed, and then has room again', async () => {
+    vi.spyOn(Math, 'random').mockReturnValue(0.5) // a heartbeat at the end of the start would delay the next turn
     fakeLog()
     const { submit, replies } = await start('a')
     for (const value of [500n, 1_000n]) {
