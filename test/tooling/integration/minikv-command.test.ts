@@ -292,7 +292,11 @@ test('an exported project installs its packages, and npm test loses no flag', {
   const project = temporaryFolder('exported')
   onTestFinished(() => rmSync(project, { recursive: true }))
   await writeProject(book, join(book, OURS), LAST_STEP, project)
-  const outside = { ...env, npm_config_allow_scripts: undefined } // npm install rejects this setting in the environment
+  const outside = {
+    NODE_EXTRA_CA_CERTS: process.env.DOWNLOAD_CA_CERTS, // .ci/run unsets it, and keeps its value under this name
+    ...env,
+    npm_config_allow_scripts: undefined, // npm install rejects this setting in the environment
+  }
   const npm = (...args: string[]) => spawnSync('npm', args, { cwd: project, env: outside, encoding: 'utf8' })
   expect(npm('install', '--prefer-offline', '--no-audit')).toMatchObject({ status: 0 })
   expect(npm('test', '1b')).toMatchObject({ status: 0, stdout: expect.stringContaining('Step 1b passes') })
