@@ -6,9 +6,12 @@ import { sharedBuild } from './shared-builds.ts'
 
 const root = join(import.meta.dirname, '../..')
 
-/** Returns the arguments with which Node runs a script on the reference. Outside Vitest, they load it with tsx. */
+/**
+ * Returns the arguments with which Node runs a script on the reference. They load it with tsx outside Vitest, and on
+ * Windows, because Wine can't create the junction.
+ */
 export function argumentsToRun(script: string): readonly string[] {
-  if (process.env.SHARED_BUILDS === undefined) return ['--import', 'tsx', script]
+  if (process.env.SHARED_BUILDS === undefined || process.platform === 'win32') return ['--import', 'tsx', script]
   const folder = sharedBuild(relative(root, script).replaceAll(/\W/g, '-'), (output) => {
     execFileSync(process.execPath, [join(import.meta.dirname, 'bundle-script.mjs'), script, output])
     symlinkSync(join(root, 'node_modules'), join(output, 'node_modules'), 'junction')
