@@ -11,6 +11,9 @@ import { findCallback, type NodeFunction, type Patches } from '#sim/intercept/pa
 import type { Realm } from '#sim/intercept/realm.node'
 import { unlistNewTimers } from '#sim/intercept/timers.node'
 
+/** Since Node 24, a `nextTick` callback that throws leaves its async context behind, and real sockets would inherit it. */
+const KEEPS_CONTEXT_AFTER_THROW = Number.parseInt(process.versions.node, 10) >= 24
+
 /** The events that concern the life of a process. A simulated process has its own. */
 const LIFECYCLE_EVENT = /^(?:SIG[A-Z0-9]+|exit|beforeExit|uncaughtException(?:Monitor)?|unhandledRejection)$/
 const LISTENER_METHODS = [
@@ -77,6 +80,7 @@ function patchLifecycle(patches: Patches, process: NodeJS.Process): void {
     if (event === 'uncaughtException') {
       host.uncaught(args[0])
       unlistNewTimers(host) // after an exception, Node may run its timers before the pending microtasks
+      if (KEEPS_CONTEXT_AFTER_THROW) currentProcess.enterWith(undefined)
     } else if (event === 'unhandledRejection') host.uncaught(args[0], args[1])
     else if (self === process && !LIFECYCLE_EVENT.test(String(event)))
       return event === 'rejectionHandled' || real(event, ...args)
