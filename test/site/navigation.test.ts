@@ -103,7 +103,7 @@ test('the place survives a reload that ends at the browser’s error page, but a
   await settle(page, book.site.address + ELECTION)
   await scrollTo(page, '#step-5a-6')
   await page.route(page.url(), (route) => route.abort('connectionrefused'), { times: 1 })
-  const errorPage = page.waitForEvent('framenavigated')
+  const errorPage = page.waitForEvent('load')
   await expect(page.reload()).rejects.toThrow('ERR_CONNECTION_REFUSED')
   await errorPage
   complaints.length = 0
