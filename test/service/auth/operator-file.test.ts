@@ -70,7 +70,7 @@ test.each([
   ['a line feed, which the client sends too', '\n', '\n'],
   ['a space', ' \n', ' '],
   ['an empty line in UTF-16', Buffer.from('\ufeff\r\n', 'utf16le'), ''],
-])('the SHA-256 of a token file with %s admits nobody', async (_, content, password) => {
+])('the SHA-256 of a token file with %s rejects a blank login', async (_, content, password) => {
   const service = new ProtectedService(undefined, 1, createHash('sha256').update(content).digest('hex'))
   const quoted = JSON.stringify(password)
   const replies = await service.connect()(`AUTH ${quoted}`, `HELLO 3 AUTH operator ${quoted}`, 'GET salary')
