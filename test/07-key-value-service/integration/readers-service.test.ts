@@ -3,7 +3,7 @@ import { cpSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import type { LoadedModule } from '#operations/dashboard/loaded-modules.node'
 import { EXACT_CONDITION, readBook } from '../../../chapters/commands/contents/exercises.ts'
 import { filesBelow } from '../../../chapters/commands/files/files.ts'
@@ -39,7 +39,9 @@ test('a cluster runs on the modules of a reader who has finished all exercises, 
   expect(modules.filter(({ isReaders }) => !isReaders)).toEqual([])
   expect(modules.length).toBeGreaterThan(30)
 
-  const [election = ''] = (await (await fetch(`${at(first)}/log`)).text()).split('\n')
+  // The command reports the leader at once, but a follower logs the election only when it hears from that leader.
+  const readLog = async () => (await fetch(`${at(first)}/log`)).text()
+  const [election = ''] = (await vi.waitUntil(readLog, { timeout: 30_000 })).split('\n')
   expect(JSON.parse(election)).toMatchObject({ node: first, trace_id: expect.stringMatching(/^[0-9a-f]{32}$/) })
 
   expect((await fetch(`${at(first)}/keys/seat`, { method: 'PUT', body: 'sold' })).status).toBe(201)
