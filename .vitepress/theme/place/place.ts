@@ -64,7 +64,7 @@ export function scrollToPlace({ marks }: Place): HTMLElement | undefined {
   return undefined
 }
 
-/** Returns what gets the focus at a place's block. A fold's title or a listing would take Space from the page. */
+/** Returns the element to focus for a block. On a fold's title or a listing, the Space key wouldn't scroll the page. */
 export function focusTargetOf(block: HTMLElement): HTMLElement {
   return block.matches('summary, pre') ? (block.parentElement ?? block) : block
 }

@@ -39,7 +39,7 @@ test('a cluster runs on the modules of a reader who has finished all exercises, 
   expect(modules.filter(({ isReaders }) => !isReaders)).toEqual([])
   expect(modules.length).toBeGreaterThan(30)
 
-  // The command reports the leader at once, but a follower logs the election only when it hears from that leader.
+  // A follower logs the election when it receives the leader's first message, which can be after the command's banner.
   const readLog = async () => (await fetch(`${at(first)}/log`)).text()
   const [election = ''] = (await vi.waitUntil(readLog, { timeout: 30_000 })).split('\n')
   expect(JSON.parse(election)).toMatchObject({ node: first, trace_id: expect.stringMatching(/^[0-9a-f]{32}$/) })
