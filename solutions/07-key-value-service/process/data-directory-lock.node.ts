@@ -10,12 +10,14 @@
  * link, by creating `lock.P` in the same way. Only the holder of `lock.P` may replace the stale link, and it does so by
  * renaming `lock.P` over it.
  *
- * Windows uses another mechanism: see `windows-lock`.
+ * A process in another container cannot look up the holder's pid, so on Linux the holder also listens on a socket: see
+ * `lock-socket`. Windows uses another mechanism: see `windows-lock`.
  */
 import { readlink, rename, symlink, unlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DirectoryRefused } from '#key-value-service/process/data-directory-errors'
 import { processIdentity } from '#key-value-service/process/data-directory-process.node'
+import { deleteStaleSockets, isListening, listenAsHolder } from '#key-value-service/process/lock-socket.node'
 import { holderOnWindows, lockOnWindows } from '#key-value-service/process/windows-lock.node'
 
 /** How many attempts to make when other processes change the lock during an attempt. */
@@ -23,16 +25,25 @@ const ATTEMPTS_MAX = 100
 
 /**
  * Acquires the lock, and returns a function that releases it. Rejects with `DirectoryRefused` if a live process holds
- * the lock.
+ * the lock. A directory that `isNested` in one that this process has locked needs no socket of its own.
  */
-export async function lock(directory: string): Promise<() => Promise<void>> {
+export async function lock(directory: string, isNested = false): Promise<() => Promise<void>> {
   if (process.platform === 'win32') return lockOnWindows(directory)
   const own = await processIdentity(process.pid)
   if (own === undefined) throw new Error(`cannot determine the start time of this process (pid ${process.pid})`)
   const path = join(directory, 'lock')
-  await acquire(path, own, directory)
+  // The socket must exist for as long as a link names its holder.
+  const stopListening = isNested ? () => {} : await listenAsHolder(directory, own)
+  try {
+    await acquire(path, own, directory)
+    await deleteStaleSockets(directory, own)
+  } catch (error) {
+    stopListening()
+    throw error
+  }
   return async () => {
     if ((await holderOf(path)) === own) await unlink(path)
+    stopListening()
   }
 }
 
@@ -50,6 +61,7 @@ async function acquire(path: string, own: string, directory: string): Promise<vo
     if (holder === undefined) continue // The lock was released in the meantime.
     const pid = Number.parseInt(holder, 10)
     if ((await processIdentity(pid)) === holder) throw inUse(directory, `is used by process ${pid}`)
+    if (await isListening(directory, holder)) throw inUse(directory, `is used by process ${pid} of another container`)
     const takeover = `${path}.${holder}`
     await acquire(takeover, own, directory)
     if ((await holderOf(path)) === holder) return rename(takeover, path)

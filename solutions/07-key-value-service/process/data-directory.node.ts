@@ -3,6 +3,7 @@
  *
  *     cluster.json   the node and cluster that it belongs to, and its format
  *     lock           the process that uses it
+ *     lock.*.socket  on Linux, accepts connections while that process is alive
  *     removed        exists only if the node was removed from its cluster
  *     log/           the write-ahead log of chapter 5
  *     log-900/       replaces log/ after compaction: a snapshot, and the log that follows it
@@ -38,6 +39,8 @@ export interface DataDirectoryOptions extends Identity {
    * data may still be in that directory.
    */
   readonly overriddenDirectory?: string | undefined
+  /** Whether the directory is inside one that this process has locked, as the directory of a shard is. */
+  readonly isNested?: boolean
 }
 
 /** A data directory that this process has locked. */
@@ -67,7 +70,7 @@ export async function openDataDirectory(path: string, wanted: DataDirectoryOptio
     await findIdentity(path, wanted) // Check before anything is written.
     await rejectDataLeftBehind(path, wanted)
     const disk = await NodeDisk.open(path)
-    const unlock = await lock(path)
+    const unlock = await lock(path, wanted.isNested)
     const { cluster, id, members } = wanted
     let identity: Identity = { cluster, id, members }
     let storageIdentity: StorageIdentity

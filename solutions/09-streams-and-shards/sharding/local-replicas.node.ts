@@ -112,7 +112,7 @@ export class LocalReplicas implements LocalShards {
     const path = this.#pathOf(shard)
     if (await isRemoved(path)) await rm(path, { recursive: true, force: true }) // left by a removed replica
     const cluster = `${this.#node.options.cluster}/${shard}`
-    const directory = await openDataDirectory(path, { cluster, id, members: founders, mustExist })
+    const directory = await openDataDirectory(path, { cluster, id, members: founders, mustExist, isNested: true })
     this.#held.add(shard)
     this.#announceShares()
     return directory

@@ -12,3 +12,4 @@ for await (const path of createInterface({ input: process.stdin })) {
     (error: Error) => console.log(error.message.replace(path, 'it')),
   )
 }
+process.exit()

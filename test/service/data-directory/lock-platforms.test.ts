@@ -2,11 +2,13 @@
 import childProcess from 'node:child_process'
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
+import { Server } from 'node:net'
 import { join } from 'node:path'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { lock, pidOfHolder } from '#key-value-service/process/data-directory-lock.node'
 import { isPaused, processIdentity } from '#key-value-service/process/data-directory-process.node'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
+import { onlyOnLinux } from '../../harness/windows.ts'
 import { stubProcess } from '../node/fake-process.ts'
 
 afterEach(() => {
@@ -45,6 +47,20 @@ test.each([
   syncBuiltinESMExports()
   expect(await processIdentity(7, 'darwin')).toBe(name)
   expect(await isPaused(7, 'darwin')).toBe(output.startsWith('T'))
+})
+
+test('on a file system without sockets, the link alone locks the directory', async (context) => {
+  onlyOnLinux(context, 'has a socket in its lock')
+  const folder = temporaryFolder('no-sockets')
+  onTestFinished(() => fs.rmSync(folder, { recursive: true }))
+  vi.spyOn(Server.prototype, 'listen').mockImplementation(function (this: Server) {
+    process.nextTick(() => this.emit('error', Object.assign(new Error('not supported'), { code: 'ENOTSUP' })))
+    return this
+  })
+  const unlock = await lock(folder)
+  expect(fs.readdirSync(folder)).toEqual(['lock'])
+  await expect(lock(folder)).rejects.toThrow(`is used by process ${process.pid}`)
+  await unlock()
 })
 
 test('on Windows, a process keeps lock.open open for exclusive access, and lock.pid names it', async () => {

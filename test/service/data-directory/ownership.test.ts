@@ -62,7 +62,7 @@ test('a new directory is created, and its cluster.json starts with the format ve
   const directory = await openDataDirectory(path, defaults)
   expect(directory.identity).toEqual({ cluster: 'blue', id: 'a', members: ['a', 'b', 'c'] })
   expect(directory.logPath).toBe(join(path, 'log'))
-  const files = (await readdir(path)).filter((name) => !/^lock(?:\.(?:open|pid))?$/.test(name)) // these vary by platform
+  const files = (await readdir(path)).filter((name) => !/^lock(?:\.(?:open|pid|.+\.socket))?$/.test(name)) // these vary by platform
   expect(files.toSorted()).toEqual(['cluster.json', 'log'])
   expect(await pidOfHolder(path)).toBe(process.pid)
   expect(await readFile(join(path, 'cluster.json'), 'utf8')).toMatch(/^\{\n {2}"format": 1,\n {2}"cluster": "blue",/)

@@ -107,7 +107,7 @@ export class FakeProcess {
     }
     this.#opened.mockClear()
     for (const path of fs.readdirSync(this.folder, { recursive: true, encoding: 'utf8' }))
-      if (path.endsWith('lock')) fs.unlinkSync(join(this.folder, path))
+      if (/lock(?:\.[\w-]+\.socket)?$/.test(path)) fs.unlinkSync(join(this.folder, path))
   }
 
   #print(name: 'stdout' | 'stderr', text: unknown): boolean {

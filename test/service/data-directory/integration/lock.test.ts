@@ -1,7 +1,8 @@
 /** Only one process can use a data directory. Tested with real processes, some of which are killed. */
 import { type ChildProcessByStdio, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdir, mkdtemp, readdir, readlink, rm, symlink, writeFile } from 'node:fs/promises'
+import { cpSync } from 'node:fs'
+import { mkdir, mkdtemp, readdir, readlink, rename, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -12,7 +13,7 @@ import { pidOfHolder } from '#key-value-service/process/data-directory-lock.node
 import { processIdentity } from '#key-value-service/process/data-directory-process.node'
 import { argumentsToRun } from '../../../harness/bundled-script.ts'
 import { gateRuns } from '../../../harness/exhaustive.ts'
-import { notOnWindows } from '../../../harness/windows.ts'
+import { notOnWindows, onlyOnLinux } from '../../../harness/windows.ts'
 
 const STARTERS = 3
 const ROUNDS = 30
@@ -54,6 +55,12 @@ class Holder {
     return this.line()
   }
 
+  /** Lets the process exit without releasing its locks, as a node does. */
+  async exit(): Promise<void> {
+    this.#child.stdin.end()
+    await once(this.#child, 'exit')
+  }
+
   /** Kills the process like `kill -9`, and resolves when it has exited. */
   async kill(): Promise<void> {
     if (this.#child.exitCode !== null || this.#child.signalCode !== null) return
@@ -77,6 +84,36 @@ test('a second process learns which process holds the directory, and gets it onc
   expect((await readdir(parent)).toSorted()).toEqual(['cluster.json', 'log'])
 })
 
+test('a holder in another container keeps a directory with a long path, even while paused, until it is killed', async (context) => {
+  onlyOnLinux(context, 'has containers')
+  const path = join(parent, 'long-'.repeat(40))
+  const holder = new Holder()
+  await holder.line()
+  expect(await holder.open(path)).toBe('open')
+  // From another PID namespace, the holder's name matches no process.
+  const [link, foreign] = [join(path, 'lock'), '1-1-elsewhere']
+  await rename(`${link}.${await readlink(link)}.socket`, `${link}.${foreign}.socket`)
+  await rm(link)
+  await symlink(foreign, link)
+  const before = await readdir(path)
+  process.kill(holder.pid ?? expect.unreachable(), 'SIGSTOP')
+  await expect(openDataDirectory(path, options)).rejects.toThrow('is used by process 1 of another container')
+  expect(await readdir(path)).toEqual(before)
+  await holder.kill()
+  await (await openDataDirectory(path, options)).close()
+  expect((await readdir(path)).toSorted(), 'the stale socket is deleted').toEqual(['cluster.json', 'log'])
+})
+
+test('a holder that exits leaves no socket, which fs.cpSync would reject', async (context) => {
+  onlyOnLinux(context, 'has a socket in its lock')
+  const holder = new Holder()
+  await holder.line()
+  expect(await holder.open(join(parent, 'a'))).toBe('open')
+  await holder.exit()
+  cpSync(join(parent, 'a'), join(parent, 'copy'), { recursive: true, filter: (path) => !path.endsWith('lock') })
+  expect((await readdir(join(parent, 'copy'))).toSorted()).toEqual(['cluster.json', 'log'])
+})
+
 gateRuns().for<[how: string, nameOf: () => Promise<string>]>([
   ['another program has reused its pid', async () => `${process.ppid}-1-00000000`],
   ['the new process has reused its pid', async () => `${process.pid}-1-00000000`],
@@ -87,7 +124,8 @@ gateRuns().for<[how: string, nameOf: () => Promise<string>]>([
   await symlink(await nameOf(), join(parent, 'lock'))
   const directory = await openDataDirectory(parent, options)
   expect(await readlink(join(parent, 'lock'))).toBe(await processIdentity(process.pid))
-  expect((await readdir(parent)).toSorted(), 'nothing else is left').toEqual(['cluster.json', 'lock', 'log'])
+  const names = (await readdir(parent)).filter((name) => !name.endsWith('.socket')) // only Linux has one
+  expect(names.toSorted(), 'nothing else is left').toEqual(['cluster.json', 'lock', 'log'])
   await directory.close()
 })
 
