@@ -219,6 +219,8 @@ export interface Backend {
   readonly service: HttpService
   /** The change feeds that serve watches. */
   readonly feeds: Feeds<HttpResponse>
+  /** The ID of the external store that has the keys, if there is one. */
+  readonly storeId?: string | undefined
   start(): Promise<void>
   /**
    * Resolves with the reasons why the backend cannot serve reads or commit writes, within `PROBE_TIMEOUT_MS`. It must not

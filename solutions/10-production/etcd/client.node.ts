@@ -2,12 +2,15 @@
  * Sends requests to an etcd cluster, and fails over between its servers. A request that may have reached a server is
  * retried only if it is idempotent. A write is not retried in that case, and the caller learns that its outcome is
  * unknown. https://jepsen.io/analyses/jetcd-0.8.2 shows what happens when a client retries such writes.
+ *
+ * The client uses only the etcd cluster that responded first. It treats a server of any other cluster as unreachable.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClientDuplexStream } from '@grpc/grpc-js'
+import { UsageError } from '#key-value-service/address'
 import type { Address } from '#networking/transport'
-import { EtcdConnection } from '#production/etcd/connection.node'
-import { EtcdFailure } from '#production/etcd/failure'
+import { clusterIdOf, EtcdConnection } from '#production/etcd/connection.node'
+import { EtcdFailure, UNAVAILABLE } from '#production/etcd/failure'
 import type { WatchRequest, WatchResponse } from '#production/etcd/messages'
 import { authenticate, type Method, status } from '#production/etcd/methods.node'
 import type { EtcdTls } from '#production/etcd/tls.node'
@@ -40,10 +43,28 @@ export class EtcdClient {
   /** The index of the server that is tried first, which is the one that responded last. */
   #first = 0
   #isClosed = false
+  #clusterId: bigint | undefined
 
   constructor({ addresses, encryption, login = () => undefined }: EtcdClientOptions) {
     this.#servers = addresses.map((address) => new EtcdConnection(address, encryption))
     this.#tokens = new TokenCache(login, Date.now)
+  }
+
+  /** The ID of the etcd cluster in use, in hexadecimal as `etcdctl` prints it. It is unknown until a server responds. */
+  get clusterId(): string | undefined {
+    return this.#clusterId?.toString(16)
+  }
+
+  /** Rejects with a `UsageError` if the servers that respond belong to several etcd clusters. */
+  async requireOneCluster(): Promise<void> {
+    if (this.#servers.length === 1) return
+    const dueMs = Date.now() + ATTEMPT_TIMEOUT_MS
+    await Promise.allSettled(this.#servers.map((server) => server.connect(dueMs).then(() => server.identify(dueMs))))
+    const known = this.#servers.filter(({ clusterId }) => clusterId !== undefined)
+    this.#clusterId ??= known[0]?.clusterId
+    if (known.every(({ clusterId }) => clusterId === this.#clusterId)) return
+    const found = known.map(({ address, clusterId }) => `${address} belongs to ${clusterId?.toString(16)}`)
+    throw new UsageError(`--etcd must list the servers of one etcd cluster, but ${found.join(', and ')}`)
   }
 
   /** Resolves with the response of any server, or rejects with an `EtcdFailure`. */
@@ -72,7 +93,7 @@ export class EtcdClient {
       const server = this.#server(this.#first)
       try {
         const dueMs = Date.now() + REQUEST_TIMEOUT_MS
-        await server.connect(dueMs)
+        await this.#connect(server, dueMs)
         return server.watch(request, (await this.#authenticate(server, dueMs)).token)
       } catch (error) {
         this.rotateEndpoint()
@@ -123,16 +144,34 @@ export class EtcdClient {
     dueMs: number,
   ): Promise<Response> {
     for (let logins = 0; ; logins++) {
-      await server.connect(dueMs)
+      await this.#connect(server, dueMs)
       const used = await this.#authenticate(server, dueMs)
       const deadline = method.isIdempotent ? Math.min(dueMs, Date.now() + ATTEMPT_TIMEOUT_MS) : dueMs
       try {
-        return await server.call(method, request, used.token, deadline)
+        const response = await server.call(method, request, used.token, deadline)
+        this.#requireOwnCluster(server, clusterIdOf(response), !method.isIdempotent)
+        return response
       } catch (error) {
         if (!(error instanceof EtcdFailure) || !this.#tokens.invalidate(used, error)) throw error
         if (logins >= LOGINS_MAX || Date.now() >= dueMs) throw error
       }
     }
+  }
+
+  /** Resolves when a request can be sent to this server. Otherwise rejects with an `EtcdFailure`. */
+  async #connect(server: EtcdConnection, dueMs: number): Promise<void> {
+    await server.connect(dueMs)
+    if (this.#clusterId === undefined || server.clusterId === this.#clusterId) return
+    await server.identify(Math.min(dueMs, Date.now() + ATTEMPT_TIMEOUT_MS))
+    this.#requireOwnCluster(server, server.clusterId, false)
+  }
+
+  #requireOwnCluster({ address }: EtcdConnection, found: bigint | undefined, mayHaveHappened: boolean): void {
+    this.#clusterId ??= found
+    if (found === undefined || found === this.#clusterId) return
+    const mismatch = `etcd at ${address} belongs to the etcd cluster ${found.toString(16)}, not to ${this.clusterId}`
+    const remedy = 'correct --etcd, or restart this node if you have replaced etcd'
+    throw new EtcdFailure(UNAVAILABLE, `${mismatch}: ${remedy}`, mayHaveHappened)
   }
 
   #authenticate(server: EtcdConnection, dueMs: number): Promise<Authentication> {

@@ -6,7 +6,7 @@ import { Client, type ClientDuplexStream, connectivityState, credentials, Metada
 import { type Address, formatAddress } from '#networking/transport'
 import { EtcdFailure, failureWith, UNAVAILABLE } from '#production/etcd/failure'
 import type { WatchRequest, WatchResponse } from '#production/etcd/messages'
-import { type Method, status, watch } from '#production/etcd/methods.node'
+import { type Method, readTxn, status, watch } from '#production/etcd/methods.node'
 import type { EtcdTls } from '#production/etcd/tls.node'
 
 const OPTIONS = {
@@ -31,6 +31,7 @@ export class EtcdConnection {
   readonly address: string
   readonly #tls: EtcdTls | undefined
   readonly #client: Client
+  #clusterId: bigint | undefined
 
   constructor(address: Address, tls: EtcdTls | undefined) {
     this.address = formatAddress(address)
@@ -38,13 +39,29 @@ export class EtcdConnection {
     this.#client = new Client(`dns:${this.address}`, tls ?? credentials.createInsecure(), OPTIONS)
   }
 
+  /** The ID of the server's etcd cluster. It is unknown until the server has responded on the current connection. */
+  get clusterId(): bigint | undefined {
+    return this.#clusterId
+  }
+
   /** Resolves when a request can be sent. Otherwise rejects with an `EtcdFailure`, and nothing was sent. */
   async connect(dueMs: number): Promise<void> {
     if (this.#client.getChannel().getConnectivityState(true) === connectivityState.READY) return
+    this.#clusterId = undefined // another server may have this address now
     const deadline = Math.min(dueMs, Date.now() + CONNECT_TIMEOUT_MS)
     const error = await new Promise((resolve) => this.#client.waitForReady(deadline, resolve))
     if (error === undefined) return
     throw new EtcdFailure(UNAVAILABLE, `cannot connect to etcd at ${this.address}: ${await this.#cause()}`, false)
+  }
+
+  /**
+   * Learns `clusterId` from an empty transaction, which changes nothing and needs no permission, so that no password is
+   * sent to an unknown server. Rejects with an `EtcdFailure` if the server is unavailable.
+   */
+  async identify(deadline: number): Promise<void> {
+    await this.call(readTxn, { compare: [], success: [] }, undefined, deadline).catch((error: EtcdFailure) => {
+      if (error.shouldFailOver) throw new EtcdFailure(error.code, error.message, false)
+    })
   }
 
   /** Sends one request. Rejects with an `EtcdFailure`. */
@@ -63,6 +80,7 @@ export class EtcdConnection {
         metadataWith(token),
         { deadline },
         (error, response) => {
+          this.#clusterId = clusterIdOf(response) ?? this.#clusterId
           if (response !== undefined) resolve(response)
           else reject(failureWith(error?.code ?? UNAVAILABLE, `etcd at ${this.address}: ${error?.details}`))
         },
@@ -98,6 +116,11 @@ export class EtcdConnection {
     if (!CLOSED_BY_SERVER.test(cause)) return cause
     return `${cause}; ${this.#tls?.adviceAt(Date.now()) ?? 'if etcd uses TLS, pass --etcd-as or an https:// address'}`
   }
+}
+
+/** Returns the ID of the etcd cluster that sent a response. */
+export function clusterIdOf(response: unknown): bigint | undefined {
+  return (response as Pick<WatchResponse, 'header'> | undefined)?.header?.clusterId || undefined // all have this header
 }
 
 /** With `hasleader`, a server that has lost its majority rejects the request at once instead of waiting. */

@@ -63,7 +63,10 @@ export class EtcdNode {
       },
       onDisconnected: (cause) => tell(`${id} cannot use etcd: ${cause}`, { level: 'warn' }),
     })
-    const beginning = this.#checkClusterName().then(() => changes.begin())
+    const beginning = this.#client
+      .requireOneCluster()
+      .then(() => this.#checkClusterName())
+      .then(() => changes.begin())
     const revision = await beginning.catch((error: unknown) => {
       this.#client.close()
       throw error
@@ -79,6 +82,7 @@ export class EtcdNode {
     return {
       service,
       feeds: watches,
+      storeId: this.#client.clusterId,
       start: async () => {},
       probe: async () => {
         if (changes.status.leader === undefined) return [{ reason: 'this server is not connected to etcd' }]

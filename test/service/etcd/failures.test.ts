@@ -232,3 +232,24 @@ test.each([
 test.each(['3.4.36', '3.5.18', '3.6.0', '3.7.0-rc.0', '3.10.1', 'unknown'])('etcd %s causes no warning', (version) => {
   expect(versionWarning('etcd:2379', version)).toBeUndefined()
 })
+
+test('a node does not start if its addresses lead to two etcd clusters', async () => {
+  const etcd = new FakeEtcd()
+  etcd.clusterIds = [0xan, 0xbn]
+  const failure = await etcd.startNode().catch((error: unknown) => exitStatusOf(error, ''))
+  const line = expect.stringContaining('127.0.0.1:1 belongs to a, and 127.0.0.1:2 belongs to b')
+  expect(failure).toMatchObject({ exitCode: 2, line })
+})
+
+test('a node does not fail over to another etcd cluster that was down when the node started', async () => {
+  const etcd = new FakeEtcd()
+  etcd.clusterIds = [0xan, 0xbn]
+  etcd.setDown(2)
+  const node = await etcd.startNode()
+  expect(node.backend.storeId).toBe('a')
+  etcd.setDown(1)
+  const refusal = { kind: 'not done', reason: expect.stringContaining('belongs to the etcd cluster b, not to a') }
+  expect([await node.update(WRITE), await node.read({ kind: 'exists', keys: [] })]).toMatchObject([refusal, refusal])
+  etcd.setDown()
+  expect([await node.update(WRITE), portsOf(etcd, 'Write')]).toMatchObject([DONE, [1]])
+})

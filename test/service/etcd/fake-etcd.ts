@@ -42,6 +42,8 @@ export class FakeEtcd {
   readonly leases = new Map<bigint, number>()
   /** The versions of the servers, whose ports are 1 and 2. */
   versions = ['3.6.0', '3.6.0']
+  /** The cluster ID that each server reports. */
+  clusterIds = [1n, 1n]
   alarms: string[] = []
   /** If set, requests need the current token, and may read only the prefix `blue/`. */
   password: string | undefined
@@ -156,7 +158,7 @@ export class FakeEtcd {
   }
 
   #header(port: number) {
-    return { clusterId: 1n, memberId: BigInt(port), revision: this.revision, raftTerm: 1 }
+    return { clusterId: this.clusterIds[port - 1], memberId: BigInt(port), revision: this.revision, raftTerm: 1 }
   }
 
   #unary(
@@ -174,8 +176,8 @@ export class FakeEtcd {
       if (this.#down.includes(port)) reject(status.UNAVAILABLE, 'connect ECONNREFUSED')
       this.calls.push({ port, method })
       this.onCall({ port, method })
-      if (method !== 'Authenticate' && !this.#accepts(metadata))
-        reject(status.UNAUTHENTICATED, 'etcdserver: invalid auth token')
+      const needsToken = method !== 'Authenticate' && request.success?.length !== 0 // an empty transaction needs none
+      if (needsToken && !this.#accepts(metadata)) reject(status.UNAUTHENTICATED, 'etcdserver: invalid auth token')
       respond(null, { ...this.#handle(method, request, port), header: this.#header(port) })
     } catch (error) {
       if (Object(error).code === status.DEADLINE_EXCEEDED) this.#at(deadline, () => respond(error))
