@@ -76,6 +76,11 @@ export class NodeProcesses {
     return node
   }
 
+  /** Lets a sole founder add a member. Every node that starts after this call needs an existing directory. */
+  setExisting(): void {
+    writeFileSync(join(this.#folder, 'node.json'), '{ "existing": true }')
+  }
+
   /** Runs `npm run kv` with these arguments against one node. */
   kv(id: string, ...args: readonly string[]): Program {
     const command = argumentsToRun(join(root, 'chapters/commands/kv.ts'))

@@ -224,6 +224,8 @@ const cluster = object({
   members: list(member),
   learners: list(member),
   retired: list(text),
+  cluster: { ...text, description: 'The name of the cluster.' },
+  storeId: { ...text, description: 'The ID of the data directory of the node, or of its etcd cluster.' },
   version: { ...text, description: 'The version of the node program.' },
   release: { ...text, description: 'The release name of the node, if one is configured.' },
   dataBytes: { ...natural, description: 'The size of the data on this node, as the storage quota counts it.' },

@@ -6,12 +6,17 @@ import type { LogOperation, Query } from '#key-value-service/operation'
 import type { OutcomeCallback, RequestHeaders, Status } from '#key-value-service/service'
 import type { MembersChange, ObservedMembers } from '#raft/core/configuration'
 
+/** Returns why this node must not make a membership change, or `undefined` if it may. */
+export type RejectChange = (change: MembersChange, status: Status) => string | undefined
+
 export class NodeService implements HttpService {
   readonly others: PeerClient | undefined
   readonly logOf: HttpService['logOf']
   readonly #service: HttpService
+  readonly #rejectChange: RejectChange | undefined
 
-  constructor(service: HttpService, others?: PeerClient) {
+  constructor(service: HttpService, others?: PeerClient, rejectChange?: RejectChange) {
+    this.#rejectChange = rejectChange
     this.others = others
     this.logOf = service.logOf
     this.#service = service
@@ -42,6 +47,8 @@ export class NodeService implements HttpService {
   }
 
   changeMembers(change: MembersChange, settle: OutcomeCallback, seen?: ObservedMembers): void {
+    const reason = this.#rejectChange?.(change, this.status)
+    if (reason !== undefined) return settle({ kind: 'not done', reason, isFinal: true })
     if (this.#service.changeMembers !== undefined) return this.#service.changeMembers(change, settle, seen)
     settle({ kind: 'not done', reason: 'this cluster does not support membership changes' })
   }

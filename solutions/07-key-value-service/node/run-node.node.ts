@@ -20,7 +20,7 @@ import type {
   NodeExtension,
 } from '#key-value-service/node/extension'
 import { openReplica } from '#key-value-service/node/open-replica.node'
-import { outgrownSettingsCheck } from '#key-value-service/node/outgrown-settings'
+import { outgrownSettingsCheck, rejectUnsafeGrowth } from '#key-value-service/node/outgrown-settings'
 import { DiskProbe, probeGroup } from '#key-value-service/node/readiness'
 import { NodeServers } from '#key-value-service/node/servers.node'
 import { type DataDirectory, openDataDirectory } from '#key-value-service/process/data-directory.node'
@@ -53,6 +53,8 @@ interface NodeParts {
   /** Set once the extensions are composed, if one of them replaces the node's network and disk. */
   devices?: Devices | undefined
   readonly servers: NodeServers
+  /** Reads the settings again, as the node's next start would. Throws a `UsageError` if they are invalid. */
+  reread(): NodeConfig
   fail(error: unknown): never
   /** Finishes the requests in flight, and stops the node without exiting. */
   stop(): Promise<void>
@@ -60,7 +62,8 @@ interface NodeParts {
 
 /** Starts a node with these command-line arguments and extensions. Resolves when the node serves clients. */
 export async function runNode(args: readonly string[], extensions: readonly NodeExtension[] = []): Promise<void> {
-  const settings = new ConfigLoader(extensions.flatMap((extension) => extension.settings ?? []))
+  const groups = extensions.flatMap((extension) => extension.settings ?? [])
+  const settings = new ConfigLoader(groups)
   const help = nodeHelpOrVersion(args, settings.specs)
   if (help !== undefined) return console.log(help)
   let directory: DataDirectory | undefined
@@ -91,7 +94,8 @@ export async function runNode(args: readonly string[], extensions: readonly Node
   const servers = new NodeServers(options, transports, writeLog)
   await servers.listenForProbes()
 
-  const parts: NodeParts = { options, directory, transports, servers, fail, stop: () => stop() }
+  const reread = () => new ConfigLoader(groups).read(args)
+  const parts: NodeParts = { options, directory, transports, servers, reread, fail, stop: () => stop() }
   const contributions = await createAll(extensions, parts)
   const composition = compose(contributions)
   parts.devices = directory && composition.devices?.(directory.path, transports.peers)
@@ -113,7 +117,11 @@ export async function runNode(args: readonly string[], extensions: readonly Node
   })
   const folders = directory && (parts.devices?.folders ?? new NodeFolders(directory.path))
   const disk = folders && new DiskProbe(servers.clock, () => requireDiskSpace(folders, DISK_PROBE_BYTES))
-  stop = await servers.open({ backend, composition, disk, fail, shutDown })
+  stop = await servers.open({
+    ...{ backend, composition, disk, fail, shutDown },
+    rejectChange: (change, status) => rejectUnsafeGrowth(options, reread, change, status),
+    storeIdOf: (id) => backend.storeId ?? directory?.storageIdentity.directories.get(id),
+  })
 }
 
 /** Creates the extensions in list order, and returns the contributions of those that are active. */
@@ -165,7 +173,7 @@ type OwnReplicaOptions = Parameters<BackendContext['openReplica']>[0] & Pick<Bac
 
 /** Opens the replica whose log is at the top of the data directory. Its Raft group consists of all nodes. */
 async function openOwnReplica(
-  { options, directory, transports, devices, servers, fail, stop }: NodeParts,
+  { options, directory, transports, devices, servers, reread, fail, stop }: NodeParts,
   own: OwnReplicaOptions,
 ) {
   if (directory === undefined) throw new TypeError('a node without a data directory cannot open a replica')
@@ -174,7 +182,9 @@ async function openOwnReplica(
   const folders = devices?.folders ?? new NodeFolders(directory.path)
   await keepLatest(folders) // Obsolete log generations may be what has filled the disk.
   await requireDiskSpace(folders)
-  const checkSettings = outgrownSettingsCheck(options, (text) => atTurnEnd(() => servers.log(text, { level: 'warn' })))
+  const checkSettings = outgrownSettingsCheck(options, reread, (text) =>
+    atTurnEnd(() => servers.log(text, { level: 'warn' })),
+  )
   return openReplica({
     ...{ id, cluster, members, founders, httpMembers, leases, logBytesMin, atTurnEnd, folders },
     ...own,

@@ -29,7 +29,7 @@ export async function protectSoleFounder(hostFolder: string, founder: ServerId):
     const state = mustExist
       ? `has "existing": true: ${step} if you have not done so`
       : `now has "existing": true: ${step}`
-    return `${file} ${state}. Without that setting, ${risk}. No restart is needed`
+    return `${file} ${state}. Without that setting, ${risk}`
   } catch (error) {
     return `Warning: add "existing": true to the ${SETTINGS_FILE} on the host of ${founder}. Without that setting, ${risk}. This command could not add it to ${file}: ${errorMessage(error)}`
   }

@@ -29,7 +29,7 @@ beforeEach(() => {
 function clientOf(statuses: Readonly<Record<string, object | null>>, shards: readonly object[] = []) {
   const nodes = Object.entries(statuses).map(([id, status]) => ({ id, seen: status && { id, ...status } }))
   // One body serves as the response of /cluster, /cluster/nodes and /shards.
-  const pass = { headers: {}, fetch: async () => Response.json({ ...statuses.a, nodes, shards }) }
+  const pass = { headers: {}, fetch: async () => Response.json({ id: 'a', ...statuses.a, nodes, shards }) }
   const clock = new VirtualClock()
   const client = new AdminClient(1, undefined, { pass, nodes: [{ id: 'a', forHttp: { host: 'a', port: 1 } }] }, clock)
   return { client, clock }
@@ -95,6 +95,21 @@ test.each([
   expect(result.problems).toMatchObject(codes.map((code) => ({ code })))
   const expected = codes.length === 0 ? [0, true, undefined] : [1, false, 'UNHEALTHY']
   expect([exitCode, result.healthy, result.error?.code]).toEqual(expected)
+})
+
+test.each([
+  ['the member', {}, []],
+  ['another node', { id: 'c' }, ['b']],
+  ['a node of another cluster', { cluster: 'green' }, ['b']],
+  ['a node on another etcd', { storeId: '2' }, ['b']],
+])('health asks each listed node on etcd, and counts only the member: %s', async (_, atB, missing) => {
+  const { client } = new ScriptedNodes((request) => {
+    const [id] = request
+    const seen = { ...FOLLOWER, id, cluster: 'blue', storeId: '1', transactionMax: {}, ...(id === 'b' && atB) }
+    return [200, { ...seen, nodes: [{ id, seen }] }]
+  })
+  const [, { problems }] = await asJson(() => checkHealth(client, {}))
+  expect(problems).toMatchObject(missing.map((node) => ({ code: 'MEMBER_MISSING', node })))
 })
 
 test('health rejects a threshold that is not a number in its range', async () => {

@@ -37,6 +37,7 @@ test('a joining node is alive, moved shards leave the metrics, and clients canno
     return [...new Set(metrics.match(/(?<=\bshard=")\d+/g))].sort()
   }
   expect(await shardsInMetrics('a')).toEqual(['0', '1', '2', '3'])
+  nodes.setExisting()
   await nodes.untilOk('a', '/cluster/members/b', { method: 'PUT', body: formatAddress(nodes.member('b').forPeers) })
   await askUntil(async () => {
     const [onA, onB] = [await shardsInMetrics('a'), await shardsInMetrics('b')]

@@ -75,6 +75,7 @@ test('without TLS, the HTTP port requires a token, but the peer port gives anyon
 
 test('removing a node does not close the peer port to its name', async () => {
   const { nodes } = await startNode({ hasTls: false })
+  nodes.setExisting()
   await nodes.untilOk('a', '/cluster/members/x', {
     method: 'PUT',
     headers: AS_OPERATOR,

@@ -33,8 +33,9 @@ test('the founder of a grown deployment refuses an empty directory, and can be r
   const startA = () => machines.start('ssh -t 127.0.0.2 node quorum/node.mjs', 'listens for clients')
   await startA()
   await askUntil(async () => expect(await machines.ask('127.0.0.2', '/keys/greeting', 'PUT', 'hello')).toBe(''))
-  await add('b', '127.0.0.3', 'a, b')
+  await expect(add('b', '127.0.0.3', 'a, b')).rejects.toThrow('Add "existing": true')
   await machines.type('scp blue/a/node.json 127.0.0.2:quorum/')
+  await add('b', '127.0.0.3', 'a, b')
   await add('c', '127.0.0.4', 'a, b, c')
   await askUntil(async () => {
     const { shards } = JSON.parse(await kv('status -- --as blue/operator --json'))
@@ -48,7 +49,7 @@ test('the founder of a grown deployment refuses an empty directory, and can be r
   await askUntil(async () => expect(await machines.ask('127.0.0.2', '/keys/greeting')).toBe('hello'))
 }, 240_000)
 
-test('a founder that was started by flags warns when a node joins and at each start, until it has --existing', async (context) => {
+test('a founder that was started by flags grows only with --existing, and warns at each later start without it', async (context) => {
   const nodes = await NodeProcesses.plan(['a', 'b'])
   context.onTestFinished(() => nodes.close())
   const start = (...flags: readonly string[]) => nodes.start('a', ['--shards', '2', ...flags], ['a'])
@@ -56,8 +57,11 @@ test('a founder that was started by flags warns when a node joins and at each st
   await nodes.untilOk('a', '/ready')
   expect(first.output).not.toContain('--existing')
   const { host, port } = nodes.member('b').forPeers
-  await nodes.untilOk('a', '/cluster/members/b', { method: 'PUT', body: `${host}:${port}` })
-  await untilPrinted(first, 'add --existing')
+  const adding = { method: 'PUT', body: `${host}:${port}` }
+  expect((await nodes.fetch('a', '/cluster/members/b', adding)).status).toBe(400)
+  await nodes.kill('a')
+  start('--existing')
+  await nodes.untilOk('a', '/cluster/members/b', adding)
   await nodes.kill('a')
   await untilPrinted(start(), 'add --existing')
   await nodes.kill('a')

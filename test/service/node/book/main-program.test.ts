@@ -32,9 +32,18 @@ async function exitCode(): Promise<unknown> {
 
 /** Starts a, and lets b join as a voter. */
 async function startTwo(...flags: readonly string[]): Promise<void> {
-  await nodes.start('a', ...flags)
+  const file = join(nodes.folder, 'node.json')
+  const addB = (settings: string) => {
+    writeFileSync(file, settings)
+    return nodes.http('a PUT /cluster/members/b', peerAddress('b'))
+  }
+  writeFileSync(file, '{}')
+  await nodes.start('a', `--settings=${file}`, ...flags)
   await nodes.logs('a leads')
-  expect(await nodes.http('a PUT /cluster/members/b', peerAddress('b'))).toEqual([204, ''])
+  const refusal = (text: string) => [400, { applied: 'no', detail: expect.stringContaining(text) }]
+  expect(await addB('{}'), 'a could start a second cluster').toMatchObject(refusal('Add "existing": true'))
+  expect(await addB('{ "existing": tr')).toMatchObject(refusal('invalid JSON'))
+  expect(await addB('{ "existing": true }')).toEqual([204, ''])
   expect(await nodes.http('a GET /cluster')).toMatchObject([200, { members: [{ id: 'a' }], learners: [{ id: 'b' }] }])
   await startWaiting('b', `--members=${nodes.members('ab')}`, '--founders=a', ...flags)
   await nodes.logs('b listens for clients')
@@ -69,7 +78,15 @@ test('a node starts its log with its warnings, serves all features, and exits wi
   expect([await nodes.redis('XADD s 1-1 f v'), await nodes.redis('HSET h f v')]).toEqual(['$3\r\n1-1', ':1'])
   await nodes.logs('is 64.0 MiB')
   const health = { faults: [], storage: [{ quotaBytes: 64 * 2 ** 20 }] }
-  const status = { version, release: '1.4.2', pid: process.pid, startedMs: expect.any(Number), health }
+  const status = {
+    cluster: 'blue',
+    storeId: expect.stringMatching(/^\w{16}$/),
+    version,
+    release: '1.4.2',
+    pid: process.pid,
+    startedMs: expect.any(Number),
+    health,
+  }
   expect(await nodes.http('a GET /cluster/nodes?health=true')).toMatchObject([200, { nodes: [{ seen: status }] }])
   expect(await nodes.http('a GET /metrics')).toEqual([200, expect.stringContaining('quorum_is_leader 1')])
   for (const path of ['/health', '/ready', '/dashboard/cluster'])
