@@ -24,7 +24,6 @@ function joining(port: number): Fault {
   let joined = 0
   return {
     name: 'membership change',
-    releasedName: 'a node joins and leaves',
     isOver: () => joined === JOINS_MAX,
     begin: async ({ directory }) => {
       const name = NODE_NAMES[3 + joined++] ?? ''
@@ -40,7 +39,6 @@ function joining(port: number): Fault {
 function restoring(port: number): Fault {
   return {
     name: 'backup and restore',
-    releasedName: 'a backup brought back',
     begin: async () => {
       const elsewhere = mkdtempSync(join(tmpdir(), 'quorum-rehearsal-'))
       const file = join(elsewhere, 'backup')

@@ -19,8 +19,6 @@ export interface Target {
 /** A fault. Without `end`, the node recovers by itself or is restarted by its supervisor. */
 export interface Fault {
   readonly name: string
-  /** The name in earlier releases, if it differs. `--only` accepts it too. */
-  readonly releasedName?: string
   begin(node: Target, random: Random): unknown
   end?(node: Target): unknown
   /** Whether the fault cannot be injected again. */
@@ -33,19 +31,16 @@ export const FAULTS: readonly Fault[] = [
   { name: 'restarted', begin: ({ pid }) => process.kill(pid, 'SIGTERM') },
   {
     name: 'paused',
-    releasedName: 'stopped for a while',
     begin: ({ pid }) => process.kill(pid, 'SIGSTOP'),
     end: ({ pid }) => process.kill(pid, 'SIGCONT'),
   },
   {
     name: 'full partition',
-    releasedName: 'cut off',
     begin: (node) => inject(node, { act: 'cut' }),
     end: (node) => inject(node, { act: 'join' }),
   },
   {
     name: 'partial partition',
-    releasedName: 'one link cut',
     begin: (node) => injectLink(node, 'cut'),
     end: (node) => injectLink(node, 'join'),
   },
@@ -56,13 +51,9 @@ export const FAULTS: readonly Fault[] = [
   },
 ]
 
-/**
- * Returns the faults whose name contains `part`, and throws if there are none. Released names take precedence, so that
- * an existing command selects the same faults as before.
- */
+/** Returns the faults whose name contains `part`, and throws if there are none. */
 export function selectFaults(all: readonly Fault[], part: string): readonly Fault[] {
-  const byReleasedName = all.filter(({ name, releasedName = name }) => releasedName.includes(part))
-  const selected = byReleasedName.length > 0 ? byReleasedName : all.filter(({ name }) => name.includes(part))
+  const selected = all.filter(({ name }) => name.includes(part))
   if (selected.length > 0) return selected
   throw new Error(
     `--only must be part of a fault name, got "${part}"; the faults are: ${all.map(({ name }) => name).join(', ')}`,

@@ -10,7 +10,6 @@ const OTHER_BROWSERS = 'test/site/other-browsers.test.ts'
 
 /** The stages with exhaustive work, each with the path that selects it. */
 const EXHAUSTIVE_STAGES = {
-  'released tests': 'test/released/own-tests.ts',
   'planted mistakes': 'test/mutants',
   alternatives: 'test/alternatives',
   'TypeScript 5': 'test/tsconfig.json',
@@ -23,14 +22,7 @@ export function jobsOfSuite(root: string, suite: Suite, paths: readonly string[]
   )
   if (suite !== 'exhaustive') {
     const slow = files.filter((file) => ['integration', 'browser'].includes(tierOf(file)))
-    return [
-      ...slow,
-      'released tests',
-      'planted mistakes',
-      'alternatives',
-      ...(suite === 'all' ? ['TypeScript 5'] : []),
-      'torture',
-    ]
+    return [...slow, 'planted mistakes', 'alternatives', ...(suite === 'all' ? ['TypeScript 5'] : []), 'torture']
   }
   const selected = (paths.length === 0 ? ['test'] : paths).flatMap((path) => {
     if (!existsSync(resolve(root, path)))

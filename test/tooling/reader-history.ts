@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { progressFile } from '../../chapters/commands/progress/progress.ts'
-import { type Commands, EXERCISES, fileOf, type Outcome, type SmallBook } from './small-book.ts'
+import { type Commands, EXERCISES, type Outcome, type SmallBook } from './small-book.ts'
 
 const WORKS = ['minikv', ...EXERCISES]
 
@@ -51,8 +51,6 @@ export interface Run extends Outcome {
   readonly isBare: boolean
   /** The work that failed, with code whose report the reader had never seen. */
   readonly neverSeen: readonly string[]
-  /** Those, and the failing work whose code had changed since the reader last saw its report. */
-  readonly newFailures: readonly string[]
 }
 
 /** Follows what the reader knows from the files and the reports alone, without the book's records. */
@@ -61,7 +59,6 @@ export class Reader {
   readonly #book: SmallBook
   readonly #history: string[] = []
   readonly #everSeen = new Set<string>()
-  readonly #lastSeen = new Map<string, string>()
   #commands: Commands
   readonly #updated: Commands
   #branch: string | undefined
@@ -101,12 +98,10 @@ export class Reader {
   }
 
   async #check(names: readonly string[]): Promise<void> {
-    for (const name of WORKS) if (this.#lastSeen.get(name) !== this.#codeOf(name)) this.#lastSeen.delete(name)
     const failing = WORKS.filter((name) => this.#book.answerOf(name)?.includes('right') === false)
     const neverSeen = failing.filter((name) => !this.#everSeen.has(`${name} ${this.#book.answerOf(name)}`))
-    const newFailures = failing.filter((name) => !this.#lastSeen.has(name))
     const outcome = await this.#commands.check(this.#book.root, ...names)
-    this.runs.push({ ...outcome, history: [...this.#history], isBare: names.length === 0, neverSeen, newFailures })
+    this.runs.push({ ...outcome, history: [...this.#history], isBare: names.length === 0, neverSeen })
     if (outcome.shown !== undefined) this.#see(outcome.shown.work)
   }
 
@@ -119,12 +114,6 @@ export class Reader {
 
   #see(name: string): void {
     this.#everSeen.add(`${name} ${this.#book.answerOf(name)}`)
-    this.#lastSeen.set(name, this.#codeOf(name))
-  }
-
-  /** Another branch may have the same answer with the given code of another edition. */
-  #codeOf(name: string): string {
-    return `${this.#book.answerOf(name)} ${/EDITION = \d/.exec(this.#book.read(fileOf(name)))}`
   }
 
   async #stash(isChecked: boolean): Promise<void> {
@@ -160,7 +149,6 @@ export class Reader {
     for (const file of [progressFile, ...book.files]) rmSync(join(book.root, file), { force: true })
     book.git('checkout', '--quiet', '--', '.')
     this.#everSeen.clear()
-    this.#lastSeen.clear()
   }
 
   #pull(): void {
@@ -168,10 +156,8 @@ export class Reader {
   }
 
   #update(): void {
-    const seen = WORKS.filter((name) => this.#lastSeen.get(name) === this.#codeOf(name))
     this.#book.addRepository()
     this.#commands = this.#updated
     this.#commands.updateToCommit(this.#book.root, 'newer')
-    for (const name of seen) this.#see(name)
   }
 }

@@ -1,4 +1,4 @@
-/** The comparison of declarations, on small examples. `integration/released-declarations.test.ts` applies it to the releases. */
+/** The comparison of declarations, on small examples. `integration/released-declarations.test.ts` applies it to the last release. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -52,7 +52,7 @@ function writeBook(version: 0 | 1): string {
 }
 
 beforeAll(() => {
-  changes = breakingChanges([writeBook(0)], writeBook(1), new Map([['#a/b', CASES.map((_, index) => `X${index}_`)]]))
+  changes = breakingChanges(writeBook(0), writeBook(1), new Map([['#a/b', CASES.map((_, index) => `X${index}_`)]]))
 }, 60_000)
 afterAll(() => rmSync(folder, { recursive: true }))
 

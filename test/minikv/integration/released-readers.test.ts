@@ -90,7 +90,7 @@ function declarationsOf(files: Files): readonly string[] {
 }
 
 /** A release that left minikv alone gave its readers the same files as the one before it. */
-const WITH_NEW_FILES = CORE_RELEASES.filter(({ minikv }) => minikv !== undefined).map(({ commit }) => commit)
+const WITH_NEW_FILES = CORE_RELEASES.filter(({ changedMinikv }) => changedMinikv).map(({ commit }) => commit)
 
 gateRuns().describe.for([
   [LAST_RELEASE, 'some', SAMPLE] as const,

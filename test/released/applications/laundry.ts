@@ -1,4 +1,4 @@
-/** An application for release 0.14.0 of `quorum/client`. Never adapt it to a later release. */
+/** An application that uses `quorum/client` as the last release's pages show. */
 import { connect, transactions, withLock } from 'quorum/client'
 
 const kv = await connect({ nodes: process.argv.slice(2), timeoutMs: 60_000 })

@@ -27,12 +27,9 @@ const namesFor = (part: string) => selectFaults([...FAULTS, ...operationsAt(0, 1
 test.each([
   ['paused', ['paused']],
   ['partition', ['full partition', 'partial partition']],
-  ['stopped for a while', ['paused']],
-  ['cut off', ['full partition']],
-  ['a node joins and leaves', ['membership change']],
-  ['brought back', ['backup and restore']],
-  ['full', ['disk full']],
-])('--only "%s" selects faults by their current or released name', (part, names) => {
+  ['membership', ['membership change']],
+  ['full', ['full partition', 'disk full']],
+])('--only "%s" selects faults by their name', (part, names) => {
   expect(namesFor(part)).toEqual(names)
 })
 

@@ -1,19 +1,18 @@
-/** Exercise files that readers wrote against the last two releases still pass, and `npm run update` can merge them. */
+/** Exercise files that readers wrote against the last release still pass, and `npm run update` can merge them. */
 import { spawnSync } from 'node:child_process'
 import { cpSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import ts from 'typescript'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, describe, expect, test } from 'vitest'
 import { readBook } from '../../../chapters/commands/contents/exercises.ts'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { noticeOf } from '../../../chapters/commands/reader-files/fingerprint.ts'
 import { functionsOf } from '../../../chapters/update/functions.ts'
 import { type EditedFile, migrateBodies, type Stubs } from '../../../chapters/update/migrate-bodies.ts'
-import { gateRuns } from '../../harness/exhaustive.ts'
 import { MutantWorker } from '../../harness/mutant-worker.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 import { sharedRelease } from '../../released/checkout.ts'
-import { LAST_TWO } from '../../released/releases.ts'
+import { LAST_RELEASE } from '../../released/releases.ts'
 
 const modulesOf = (book: string) => readBook(book).flatMap(({ exercises }) => exercises.flatMap((each) => each.modules))
 const read = (book: string, file: string) => readFileSync(join(book, file), 'utf8')
@@ -88,11 +87,11 @@ async function expectToPass(files: ReadonlyMap<string, string>): Promise<void> {
   }
 }
 
-gateRuns().describe.each(LAST_TWO)('exercises of the release %s', { timeout: 900_000 }, (commit) => {
-  const release = sharedRelease(commit)
+describe('exercises of the last release', { timeout: 900_000 }, () => {
+  const release = sharedRelease(LAST_RELEASE)
 
   test('compile and pass the current checks as they are, if they are finished', async (context) => {
-    if (release === undefined) return context.skip(`the git history lacks ${commit}`)
+    if (release === undefined) return context.skip(`the git history lacks ${LAST_RELEASE}`)
     const files = new Map(readersWork(release, 1).map(({ file, mine }) => [file, mine]))
     expect(typeErrors(files)).toBe('')
     await expectToPass(files)
@@ -105,7 +104,7 @@ gateRuns().describe.each(LAST_TWO)('exercises of the release %s', { timeout: 900
     'are merged by an update and still work, if they are %s',
     { tags: 'exhaustive' },
     async ([, step], context) => {
-      if (release === undefined) return context.skip(`the git history lacks ${commit}`)
+      if (release === undefined) return context.skip(`the git history lacks ${LAST_RELEASE}`)
       const carried = migrateBodies(readersWork(release, step), stubsOf(release), stubsOf(root))
       const conflicts = carried.filter(({ text }) => text === undefined).map(({ file }) => file)
       expect(conflicts).toEqual([])

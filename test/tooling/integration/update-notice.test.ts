@@ -15,7 +15,7 @@ import { migrateBodies } from '../../../chapters/update/migrate-bodies.ts'
 import { updateToCommit } from '../../../chapters/update/take.ts'
 import { gateRuns } from '../../harness/exhaustive.ts'
 import { sharedRelease } from '../../released/checkout.ts'
-import { LAST_TWO } from '../../released/releases.ts'
+import { RELEASES } from '../../released/releases.ts'
 
 const read = (book: string, file: string) => readFileSync(join(book, file), 'utf8')
 
@@ -72,6 +72,8 @@ function cloneOf(release: string) {
   git('reset', '--quiet', '--hard', 'HEAD~')
   return { folder, git, commit }
 }
+
+const LAST_TWO = RELEASES.slice(0, 2).map(({ commit }) => commit)
 
 gateRuns().describe.each(LAST_TWO)('an update from the release %s', { timeout: 120_000 }, (version) => {
   test.for(['committed', 'uncommitted'])('leaves %s work as it is, and begins no exercise', (state, context) => {
