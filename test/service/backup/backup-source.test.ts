@@ -47,9 +47,9 @@ test('a coordinator that leaves ends the pause, and its released snapshot cannot
 
 test('a shard that has moved or lost its leader refuses a backup', async () => {
   const read = (_: unknown, settle: OutcomeCallback) => settle({ kind: 'not done', reason: 'no majority' })
-  const { source, takeSnapshot } = leader({ read, writePause: { begin() {} } })
+  const { source, takeSnapshot } = leader({ read, status: {}, writePause: { begin() {} } })
   await expect(takeSnapshot()).rejects.toThrow('its leader has changed')
-  await expect(source.lazySnapshot(0)).rejects.toThrow('no majority')
+  await expect(source.leaderOf(0)).rejects.toThrow('no majority')
   await expect(localSource(() => undefined).leaderOf(3)).rejects.toThrow('cannot back up shard 3: it has moved')
 })
 
