@@ -126,23 +126,22 @@ export const CLUSTER_COMMANDS: readonly CliCommand[] = [
 
 /** The commands that change the members of a cluster. */
 export function membershipCommands(groups: readonly SettingGroup[] = []): readonly CliCommand[] {
-  const flags = localClusterFlags(groups)
   return [
     supervisorCommand(groups, {
       name: 'add-node',
       positionals: [],
       summary: 'start one more node on this machine, and add it to the cluster',
       flags: {
-        ...flags,
+        ...filterSpecs(localClusterFlags(groups), ({ scope }) => scope !== 'bootstrap'),
         as: CONNECTION_FLAGS.as,
-        ...unlisted({ ...filterSpecs(flags, ({ scope }) => scope === 'bootstrap'), host: CONNECTION_FLAGS.host }),
+        ...unlisted({ host: CONNECTION_FLAGS.host }),
       },
     }),
     supervisorCommand(groups, {
       name: 'remove-node',
       positionals: ['NAME'],
       summary: 'remove a node from the cluster permanently',
-      flags: { ...unlisted(flags), ...CONNECTION_FLAGS, data: SUPERVISOR_FLAGS.data },
+      flags: { ...CONNECTION_FLAGS, data: SUPERVISOR_FLAGS.data },
     }),
   ]
 }

@@ -86,18 +86,15 @@ export const KV_COMMANDS: readonly CliCommand[] = [
     flags: {},
     load: async () => (await import('#operations/deployment/join.node')).joinCluster,
   }),
-  clientCommand({
+  {
     name: 'renew',
     positionals: ['FOLDER'],
     summary: 'issue new certificates for a cluster created by init',
-    // `renew` finds the addresses and credentials in FOLDER, so it doesn't need the connection flags.
-    flags: {
-      authority: { value: 'new', help: 'also replace the certificate authority' },
-      ...unlisted(CONNECTION_FLAGS),
-    },
+    flags: { authority: { value: 'new', help: 'also replace the certificate authority' } },
     usesReaderModules: true,
-    load: async () => (await import('#operations/rollout/renew.node')).renew,
-  }),
+    run: async ({ positionals: [folder = ''], flags }) =>
+      (await import('#operations/rollout/renew.node')).renew(folder, flags),
+  },
   {
     name: 'upgrade',
     positionals: ['FOLDER'],

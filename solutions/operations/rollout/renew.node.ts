@@ -14,7 +14,7 @@ import { UsageError } from '#key-value-service/address'
 import { readCredentials } from '#key-value-service/client/credentials.node'
 import { commandHint } from '#key-value-service/config/command-hint.node'
 import type { Flags } from '#key-value-service/config/flags.node'
-import { type AdminClient, AdminRequestError } from '#operations/admin/admin-client.node'
+import { AdminRequestError } from '#operations/admin/admin-client.node'
 import { AwakeClock } from '#operations/admin/awake-clock.node'
 import { report } from '#operations/cli/report.node'
 import { createAuthority } from '#operations/deployment/certificate-authority.node'
@@ -55,7 +55,6 @@ interface Inspection {
 
 /** Renews the certificates in `folder`. It reaches the nodes with the credentials in that folder. */
 export async function renew(
-  _: AdminClient,
   folder: string,
   { authority }: Flags,
   access: Access = { clock: new AwakeClock(), readPass: readCredentials },

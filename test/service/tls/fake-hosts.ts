@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { readCredentials } from '#key-value-service/client/credentials.node'
 import type { Trust } from '#key-value-service/process/transports.node'
 import type { Clock } from '#message-passing/clock'
-import { AdminClient, type NodeStatus } from '#operations/admin/admin-client.node'
+import type { NodeStatus } from '#operations/admin/admin-client.node'
 import { renew } from '#operations/rollout/renew.node'
 import { nameOf, parseCertificates } from '#production/tls/certificate-files.node'
 import { HOSTS } from '../deployment/cluster-folders.ts'
@@ -52,7 +52,7 @@ export class FakeHosts {
       const trusted = parseCertificates(String(pass.tls?.ca)).map(nameOf)
       return { pass: { ...pass, fetch: async (url: string) => this.#respond(url, trusted) } }
     }
-    await renew(new AdminClient(0), this.#folder, flags, {
+    await renew(this.#folder, flags, {
       clock,
       readPass: withFakeNetwork,
     })

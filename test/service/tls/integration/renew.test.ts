@@ -51,7 +51,7 @@ test('a CA rotation reaches all nodes, and no client gets an error or a wrong re
   const before = readFileSync(join(operator, 'ca.pem'), 'utf8')
   for (const step of [1, 2, 3]) {
     const answersBefore = clients.answers
-    await renew(cluster, folder, { authority: 'new' })
+    await renew(folder, { authority: 'new' })
     expect(clients.answers, `the clients ran during step ${step}`).toBeGreaterThan(answersBefore)
     const trusted = parseCertificates(readFileSync(join(operator, 'ca.pem'), 'utf8')).map(nameOf)
     const trust = { trusts: trusted, shows: step === 1 ? trusted[0] : trusted.at(-1) }
