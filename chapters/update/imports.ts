@@ -2,8 +2,8 @@
  * Restores the imports and helpers that a reader's code still needs after an update.
  *
  * A newer stub may import a function under a new name, or no longer import it, while the reader's code still uses the old
- * name. Released names stay available as aliases, so the old import is added back. A helper that has left the stub is
- * imported if the stub re-exports it, and is otherwise copied from the reader's file.
+ * name. The old import is added back, so that the code works if that name still exists, and its check names the import if
+ * not. A helper that has left the stub is imported if the stub re-exports it, and is otherwise copied from the reader's file.
  */
 import { ts } from '../commands/compiler/compiler.mjs'
 import { parse, topLevelNamesOf } from './functions.ts'
