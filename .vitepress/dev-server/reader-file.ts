@@ -19,12 +19,8 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, join, sep } from 'node:path'
-import {
-  encodingError,
-  invalidUtf8Warning,
-  matchFileFormat,
-  withLineFeeds,
-} from '../../chapters/commands/files/text-file.ts'
+import { encodingError, invalidUtf8Warning } from '#minikv-checks/harness/source-encoding'
+import { matchFileFormat, withLineFeeds } from '../../chapters/commands/files/text-file.ts'
 import { backupFor } from '../../chapters/commands/reader-files/backup.ts'
 import { type EarlierVersion, type FileState, TEXT_BYTES_MAX } from './file-address.ts'
 import { type PendingVersions, VERSIONS_FOLDER, VersionFolder } from './version-folder.ts'

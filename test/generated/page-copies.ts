@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { errorMessage } from '#message-passing/error-message'
+import { encodingError, invalidUtf8Warning } from '#minikv-checks/harness/source-encoding'
 import { readFence } from '../../.vitepress/markdown/fences.ts'
 import { quoteExcerpt } from '../../.vitepress/markdown/minikv-quotes.ts'
 import { findTask, TASK_WITH_COPY } from '../../.vitepress/markdown/minikv-task.ts'
@@ -15,12 +16,7 @@ import type { Quoted } from '../../.vitepress/markdown/quoted.ts'
 import { runMain } from '../../chapters/commands/command-line.ts'
 import { filesBelow } from '../../chapters/commands/files/files.ts'
 import { root } from '../../chapters/commands/files/root.ts'
-import {
-  encodingError,
-  invalidUtf8Warning,
-  matchFileFormat,
-  withLineFeeds,
-} from '../../chapters/commands/files/text-file.ts'
+import { matchFileFormat, withLineFeeds } from '../../chapters/commands/files/text-file.ts'
 import { backupFor } from '../../chapters/commands/reader-files/backup.ts'
 import { valuesOf } from './page-values.ts'
 

@@ -2,6 +2,7 @@
  * The sources of runs: the reader's failed checks, served by the local site or stored in this browser, and files that
  * the reader opens.
  */
+import { legacyHookDecode } from '@exodus/bytes/encoding-browser.js'
 import { type ReplayEntry, replayAddress, replayName } from '../../dev-server/replay-address.ts'
 import { isFromPage, readRun } from './page-runs.ts'
 import { RUN_CHARS_MAX } from './run.ts'
@@ -37,8 +38,7 @@ export async function fetchRun(name: string): Promise<Fetched> {
 
 /** Reads UTF-8, or the UTF-16 that a redirection in Windows PowerShell writes. */
 async function decode(source: Blob | Response): Promise<string> {
-  const bytes = new Uint8Array(await source.arrayBuffer())
-  return new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8').decode(bytes)
+  return legacyHookDecode(await source.arrayBuffer())
 }
 
 /** Loads a run that an in-page check stored in this browser. */

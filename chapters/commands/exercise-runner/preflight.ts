@@ -1,8 +1,8 @@
 /** Checks an exercise's files for problems before any of their code runs. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { encodingError, invalidUtf8Warning } from '#minikv-checks/harness/source-encoding'
 import type { Exercise } from '../contents/exercises.ts'
-import { encodingError, invalidUtf8Warning } from '../files/text-file.ts'
 
 /**
  * Returns an error message with a remedy if one of the reader's files is missing or has an encoding that TypeScript

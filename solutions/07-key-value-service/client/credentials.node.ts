@@ -11,10 +11,10 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createSecureContext } from 'node:tls'
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
 import { Agent, fetch as fetchBy } from 'undici'
 import { UsageError } from '#key-value-service/address'
 import type { WatchCredentials } from '#key-value-service/client/watch.node'
-import { asUtf8 } from '#key-value-service/config/text-encoding'
 import { errorMessage } from '#message-passing/error-message'
 import { fetchDirect } from '#networking/http/direct-fetch.node'
 import { parseUriNames } from '#networking/transport/subject-names'
@@ -39,7 +39,7 @@ export async function readCredentials(
       if (error.code === 'ENOENT') return undefined
       throw new UsageError(`${option}: ${join(folder, name)} can't be read: ${error.code}`)
     })
-    return bytes && new TextDecoder().decode(asUtf8(bytes)).trim()
+    return bytes && legacyHookDecode(bytes).trim()
   }
   const names = ['token', 'ca.pem', 'user.pem', 'user.key', 'nodes'] as const
   const [token, ca, cert, key, nodes] = await Promise.all(names.map(textOf))

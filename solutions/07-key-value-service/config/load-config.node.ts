@@ -9,6 +9,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, isAbsolute, join, resolve } from 'node:path'
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
 import { UsageError } from '#key-value-service/address'
 import { readFlags } from '#key-value-service/config/flags.node'
 import { type NodeConfig, nodeSpecs, parseNodeConfig } from '#key-value-service/config/node-config'
@@ -20,7 +21,6 @@ import {
   type SettingValues,
   storageLayoutOf,
 } from '#key-value-service/config/setting-spec'
-import { asUtf8 } from '#key-value-service/config/text-encoding'
 import { quoteText } from '#key-value-service/log-record'
 import { errorMessage } from '#message-passing/error-message'
 import { Malformed } from '#serialization/codec/decoded'
@@ -168,14 +168,14 @@ function settingsFileBeside(program: string | undefined): string | undefined {
 
 /** Parses a settings file. Throws a `UsageError` that names the line of a syntax error. */
 function readSettingsFile(file: string): object {
-  const bytes = asUtf8(bytesOf(file))
+  const text = legacyHookDecode(bytesOf(file))
   try {
-    const value: unknown = JSON.parse(new TextDecoder().decode(bytes))
+    const value: unknown = JSON.parse(text)
     if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value
   } catch {
     // The message of JSON.parse has no reliable position, so describeSyntaxError locates the error.
   }
-  throw new UsageError(`${file}, ${describeSyntaxError(bytes)}`)
+  throw new UsageError(`${file}, ${describeSyntaxError(new TextEncoder().encode(text))}`)
 }
 
 /**

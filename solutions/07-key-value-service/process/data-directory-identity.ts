@@ -18,7 +18,6 @@
  * were still 1, an older release would mistake such a directory for an empty one.
  */
 
-import { asUtf8 } from '#key-value-service/config/text-encoding'
 import type { DirectoryId } from '#key-value-service/peers/storage-identity'
 import { DirectoryRefused } from '#key-value-service/process/data-directory-errors'
 import type { ServerId } from '#raft/core/messages'
@@ -78,12 +77,9 @@ export function encodeIdentity({ cluster, id, members, directory, directories, s
   return new TextEncoder().encode(`${text}\n`)
 }
 
-/**
- * Decodes `cluster.json`, even if an editor has changed its encoding. Throws `DirectoryRefused`, naming `path`, if the
- * file is damaged or has an unsupported format.
- */
-export function decodeIdentity(bytes: Uint8Array, path: string): Identity {
-  const utf8 = asUtf8(bytes)
+/** Decodes `cluster.json`. Throws `DirectoryRefused`, naming `path`, if the file is damaged or has an unsupported format. */
+export function decodeIdentity(text: string, path: string): Identity {
+  const utf8 = new TextEncoder().encode(text)
   const { format } = requireValue(formatCodec.decode(utf8), path)
   if (format < ONE_SHARD_FORMAT || format > DIRECTORY_FORMAT) {
     const reason = `has format ${format}, and this release reads up to ${DIRECTORY_FORMAT}: start the release that wrote it`

@@ -11,9 +11,11 @@
  * Opening the directory checks `cluster.json` and `lock` before anything else is touched. A directory that is refused
  * is left unchanged.
  */
+
 import { randomBytes } from 'node:crypto'
 import { access, chmod, mkdir, readdir, readFile, rm, rmdir, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
 import { ownerOf, type StorageIdentity } from '#key-value-service/peers/storage-identity'
 import { DirectoryRefused, toDirectoryError } from '#key-value-service/process/data-directory-errors'
 import {
@@ -163,7 +165,7 @@ export async function readIdentity(path: string): Promise<Identity | undefined> 
   const file = join(path, IDENTITY)
   if (!(await exists(file))) return undefined
   try {
-    return decodeIdentity(await readFile(file), file)
+    return decodeIdentity(legacyHookDecode(await readFile(file)), file)
   } catch (error) {
     throw toDirectoryError(file, error)
   }

@@ -3,8 +3,8 @@
  * SHA-256 digest, so the token cannot be recovered from the file.
  */
 import { readFileSync } from 'node:fs'
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
 import { UsageError } from '#key-value-service/address'
-import { asUtf8 } from '#key-value-service/config/text-encoding'
 import { errorMessage } from '#message-passing/error-message'
 
 /** A valid operator file is short, so any bytes beyond this limit are ignored. */
@@ -15,7 +15,7 @@ const BYTES_MAX = 10_000
  * a `UsageError` if the file is invalid. The error never quotes the content, which may be the token itself.
  */
 export function readOperatorDigests(path: string): readonly string[] {
-  const text = new TextDecoder().decode(asUtf8(read(path)))
+  const text = legacyHookDecode(read(path))
   const lines = text.split(/\r?\n/).filter((line) => line.trim() !== '')
   const digests = lines.flatMap((line) => /^\s*\\?([0-9a-f]{64})(?:\s|$)/i.exec(line)?.[1]?.toLowerCase() ?? [])
   if (digests.length > 0 && digests.length === lines.length) return digests

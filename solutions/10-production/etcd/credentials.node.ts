@@ -11,8 +11,8 @@ import { X509Certificate } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { createSecureContext } from 'node:tls'
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
 import { UsageError } from '#key-value-service/address'
-import { asUtf8 } from '#key-value-service/config/text-encoding'
 import { errorMessage } from '#message-passing/error-message'
 import type { EtcdClientOptions } from '#production/etcd/client.node'
 import { EtcdTls, type TlsFiles } from '#production/etcd/tls.node'
@@ -102,7 +102,7 @@ function pathOf(folder: string, name: string): string {
 function readOptionalFile(folder: string, name: string): string | undefined {
   const path = pathOf(folder, name)
   try {
-    return new TextDecoder().decode(asUtf8(readFileSync(path)))
+    return legacyHookDecode(readFileSync(path))
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined
     throw new UsageError(`${path} can't be read: ${errorMessage(error)}`)

@@ -6,7 +6,7 @@ import { X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createSecureContext } from 'node:tls'
-import { asUtf8 } from '#key-value-service/config/text-encoding'
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
 import type { Trust } from '#key-value-service/process/transports.node'
 import { CertificateRefused } from '#networking/certificate'
 import { certificateOf } from '#networking/transport/tls.node'
@@ -31,7 +31,7 @@ async function readText(path: string): Promise<string> {
     const reason = error.code === 'ENOENT' ? 'does not exist' : `cannot be read (${error.code})`
     throw new CertificateRefused(`${path} ${reason}; the --tls folder must contain ${Object.values(FILES).join(', ')}`)
   })
-  return new TextDecoder().decode(asUtf8(bytes))
+  return legacyHookDecode(bytes)
 }
 
 /** Exceptions to the rules for a node's certificate. */

@@ -1,12 +1,12 @@
 /** Resolves the options of `connect` to the nodes' addresses and the credentials for them. */
 import { createSecureContext } from 'node:tls'
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
 import type { ConnectOptions, Data, TlsOptions } from '#client/api'
 import { invalid, requireKnown, toBytes } from '#client/arguments'
 import { parseAddress } from '#key-value-service/address'
 import { checkNodeIdentity, isValidToken, readCredentials } from '#key-value-service/client/credentials.node'
 import type { WatchCredentials } from '#key-value-service/client/watch.node'
 import { parseMembers } from '#key-value-service/config/node-config'
-import { asUtf8 } from '#key-value-service/config/text-encoding'
 import { errorMessage } from '#message-passing/error-message'
 import type { Address } from '#networking/transport'
 
@@ -65,7 +65,7 @@ function tlsSettingsOf(tls: TlsOptions): NonNullable<WatchCredentials['tls']> {
 }
 
 function pemOf(data: Data, name: string): string {
-  const text = new TextDecoder().decode(asUtf8(toBytes(data, name)))
+  const text = legacyHookDecode(toBytes(data, name))
   if (!text.includes('-----BEGIN '))
     throw invalid(`${name} is not in PEM format; pass the file's contents, not its path`)
   return text

@@ -5,6 +5,7 @@ import { join, relative, resolve, sep } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type * as Esbuild from 'esbuild'
 import type { Entry, Manifest } from '#minikv-checks/harness/manifest'
+import { encodingError } from '#minikv-checks/harness/source-encoding'
 import { wrap } from '#minikv-checks/harness/story'
 import type { Failure } from '#minikv-checks/report'
 import type { Precompiled } from '#sim/process/compiler.node'
@@ -127,12 +128,8 @@ function describe({ text, location }: Esbuild.Message, folder: string): Failure 
   if (location === null) return { text: head.join('\n') }
   const path = resolve(folder, location.file)
   const place = { file: relative(folder, path).replaceAll(sep, '/'), line: location.line }
-  const start = existsSync(path) ? readFileSync(path).subarray(0, 4) : Buffer.alloc(0)
-  // UTF-16 and UTF-32 put a zero byte into every ASCII character.
-  if (start.includes(0) || /^(?:fffe|feff)/.test(start.toString('hex'))) {
-    const remedy = 'Save it as UTF-8 (in VS Code: Change File Encoding, Save with Encoding, UTF-8)'
-    return { text: sentence(`${place.file} is saved as UTF-16 or UTF-32. ${remedy}`).join('\n'), place }
-  }
+  const wrongEncoding = existsSync(path) ? encodingError(place.file, readFileSync(path)) : undefined
+  if (wrongEncoding !== undefined) return { text: sentence(wrongEncoding).join('\n'), place }
   const source = wrap(`    at ${place.file}:${place.line}\n    ${location.lineText.trim().replace(/\p{Cc}/gu, ' ')}`)
   return { text: [...head, ...source].join('\n'), place }
 }

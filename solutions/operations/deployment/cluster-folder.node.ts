@@ -11,11 +11,11 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { chmod, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
 import { UsageError } from '#key-value-service/address'
 import { commandHint } from '#key-value-service/config/command-hint.node'
 import { ConfigLoader, SETTINGS_FILE } from '#key-value-service/config/load-config.node'
 import type { NodeConfig } from '#key-value-service/config/node-config'
-import { asUtf8 } from '#key-value-service/config/text-encoding'
 import { errorMessage } from '#message-passing/error-message'
 import { certificateOf } from '#networking/transport/tls.node'
 import type { CertificateAndKey } from '#operations/deployment/certificate-authority.node'
@@ -79,7 +79,7 @@ export function formatJson(settings: object): string {
 
 /** Reads a text file that an editor may have saved with a byte order mark or as UTF-16. */
 export async function readText(file: string): Promise<string> {
-  return new TextDecoder().decode(asUtf8(await readFile(file)))
+  return legacyHookDecode(await readFile(file))
 }
 
 /** Creates a folder atomically, unless it exists. `write` fills a temporary folder, which is then renamed. */

@@ -3,9 +3,9 @@
 import { existsSync } from 'node:fs'
 import { mkdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
 import { UsageError } from '#key-value-service/address'
 import { commandHint } from '#key-value-service/config/command-hint.node'
-import { asUtf8 } from '#key-value-service/config/text-encoding'
 import { errorMessage } from '#message-passing/error-message'
 import { report } from '#operations/cli/report.node'
 import { OPERATOR_FILE } from '#operations/deployment/hosts'
@@ -41,7 +41,7 @@ and ${commandHint('user add ada', `--read order: --as ${folder}`)} adds a user.`
 }
 
 async function readToken(file: string): Promise<string> {
-  const token = new TextDecoder().decode(asUtf8(await readFile(file))).trim()
+  const token = legacyHookDecode(await readFile(file)).trim()
   if (/^[\x21-\x7e]+$/.test(token)) return token
   throw new Error(
     `${file} exists, but is not a valid token (printable ASCII characters, no spaces). Delete it to get a new token`,

@@ -2,10 +2,12 @@
  * Finds the file that a specifier names. Node has a synchronous resolver only for `require`, so this module adds what differs
  * for `import`, the conditions in a package's `exports` and `imports`, and TypeScript's file extensions.
  */
+
 import { readFileSync, realpathSync, statSync } from 'node:fs'
 import { createRequire, isBuiltin } from 'node:module'
 import { dirname, isAbsolute, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
 
 /** How a module is loaded, which selects the condition in a package's `exports`. */
 export type LoadKind = 'import' | 'require'
@@ -59,8 +61,7 @@ export function findUp(file: string, name: string): string | undefined {
 
 /** Reads a text file without its byte order mark. */
 export function readText(file: string): string {
-  const bytes = readFileSync(file)
-  return new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8').decode(bytes)
+  return legacyHookDecode(readFileSync(file))
 }
 
 function isFile(path: string): boolean {

@@ -98,9 +98,12 @@ test.each([
   ['with a byte-order mark', Buffer.from(`\uFEFF${lines}`)],
   ['as UTF-16', Buffer.from(`\uFEFF${lines}`, 'utf16le')],
   ['as big-endian UTF-16', Buffer.from(`\uFEFF${lines}`, 'utf16le').swap16()],
-  ['as UTF-16 without a BOM', Buffer.from(lines, 'utf16le')],
 ])('a file %s is read correctly', (_, bytes) => {
   expect(read(bytes)).toMatchObject({ id: 'a', cluster: 'blue' })
+})
+
+test('a file in UTF-16 without a byte order mark is rejected as invalid JSON', () => {
+  expect(() => read(Buffer.from(lines, 'utf16le'))).toThrow('node.json, line 1: invalid JSON')
 })
 
 test.each([

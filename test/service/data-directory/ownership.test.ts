@@ -229,7 +229,6 @@ describe('a cluster.json that was saved in an editor is read', () => {
     ['with CRLF', (text) => Buffer.from(text.replaceAll('\n', '\r\n'))],
     ['with a BOM', (text) => Buffer.from(`\ufeff${text}`)],
     ['as UTF-16', (text) => written(`\ufeff${text}`)],
-    ['as UTF-16 without a BOM', (text) => written(text)],
     ['as big-endian UTF-16', (text) => written(`\ufeff${text}`).swap16()],
   ])('%s', async (_, saved) => {
     await createUsedDirectory()

@@ -2,9 +2,9 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
+import { encodingError, invalidUtf8Warning } from '#minikv-checks/harness/source-encoding'
 import { findExercise, readBook } from '../../../chapters/commands/contents/exercises.ts'
 import { CheckRunner } from '../../../chapters/commands/exercise-runner/runner.ts'
-import { encodingError, invalidUtf8Warning } from '../../../chapters/commands/files/text-file.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 
 const remedy = 'save it as UTF-8 (in VS Code: Change File Encoding, Save with Encoding, UTF-8)'

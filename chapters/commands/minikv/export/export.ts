@@ -1,13 +1,12 @@
 /** `npm run minikv export FOLDER` writes the reader's service as a project that needs nothing from the book. */
 
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
-import { dirname, join, resolve, sep } from 'node:path'
+import { join, resolve, sep } from 'node:path'
 import { writeWorkers } from '#minikv-checks/check.node'
 import { hasReached, labelOf } from '#minikv-checks/step-order'
 import { readText } from '../../files/text-file.ts'
-import { bundle, readManifest } from '../../packaging/build-client.ts'
+import { bundle, bundledLicenses, readManifest } from '../../packaging/build-client.ts'
 import { readProgress } from '../../progress/progress.ts'
 import { latestBackupOf } from '../../reader-files/backup.ts'
 import { forShell, quoteForShell } from '../../terminal/for-shell.ts'
@@ -152,8 +151,6 @@ To go back anyway, so that npm start ${startOf(step).what}, run
 
 /** Writes the program in `source` as a project into `target`, which is empty or missing. A failure leaves it empty. */
 export async function writeProject(root: string, source: string, step: Step, target: string): Promise<void> {
-  const require = createRequire(join(root, 'package.json'))
-  const parserLicense = readFileSync(join(dirname(require.resolve('@babel/parser/package.json')), 'LICENSE'))
   const files = new Map<string, string | Uint8Array>([
     ['package.json', json(manifestOf(root, step))],
     ['tsconfig.json', json({ compilerOptions: COMPILER_OPTIONS, include: ['src'], exclude: OWN_TESTS })],
@@ -163,7 +160,7 @@ export async function writeProject(root: string, source: string, step: Step, tar
     ['tools/minikv.mjs', bundle(root, 'chapters/commands/minikv/export/exported.ts', 'esm', ['picocolors'])],
     ['tools/step.txt', `${step.id}\n`],
     ['tools/license.txt', readFileSync(join(root, 'LICENSE'))],
-    ['tools/babel-parser-license.txt', parserLicense],
+    ...bundledLicenses(root).map(([name, content]) => [`tools/${name}`, content] as const),
   ])
   mkdirSync(target, { recursive: true })
   try {
