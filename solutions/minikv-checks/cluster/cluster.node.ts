@@ -16,7 +16,8 @@ import { SERVER_ARGS } from '#minikv-checks/harness/program.node'
 import type { Command } from '#minikv-checks/harness/reply'
 import { Inspector } from '#minikv-checks/inspection/inspector.node'
 
-const PEER_PORT = 7401
+/** The nodes a, b and c have different ports, as on one machine. Further hosts use the same ones again. */
+const PEER_PORTS = { first: 7401, count: 3 }
 /** The time within which a majority must have a leader that answers. */
 export const RECOVERY_MS = 5_000
 /** The reply to a command that shrinking has left out. */
@@ -32,7 +33,8 @@ export function clusterIn(lab: Lab): Cluster | undefined {
 
 /** Returns a node's ID and address, as `--peers` and `MEMBER ADD` take them. */
 export function peerOf(node: string): string {
-  return `${node}=${node}:${PEER_PORT}`
+  const place = node.charCodeAt(0) - 'a'.charCodeAt(0)
+  return `${node}=${node}:${PEER_PORTS.first + (place % PEER_PORTS.count)}`
 }
 
 export class Cluster {

@@ -1,4 +1,4 @@
-/** What several checks of stage 7 demand. Each demand first looks at the faults, because shrinking may have skipped some. */
+/** What several checks demand. Each demand first looks at the faults, because shrinking may have skipped some. */
 import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { boot, type Roles, roles, serve } from '#minikv-checks/cluster/moves.node'
 import { list, type Nodes } from '#minikv-checks/cluster/network.node'
@@ -44,7 +44,8 @@ export async function requireNoResult(
   const mayHaveMajority = membership.mayBeMajority(reachOf(cluster, node))
   const reply = await cluster.request(node, command, { timeoutMs })
   if (mayHaveMajority || !isSuccess(reply)) return
-  const members = cluster.nodes.length === cluster.members.length ? '' : `The members were ${list(cluster.members)}. `
+  const isUsual = cluster.nodes.length === 3 && cluster.members.length === 3
+  const members = isUsual ? '' : `The members were ${list(cluster.members)}. `
   const result = `${showCommand(command)} returned ${showReply(reply)}`
   lab.fail(promise, `${members}${describeReach(cluster, node)}, and yet ${result}.`)
 }

@@ -4,6 +4,7 @@ import { requireLocalAnswers } from '#minikv-checks/cluster/links.node'
 import { boot, isPreCandidate, ROUND_MS } from '#minikv-checks/cluster/moves.node'
 import { list, type Nodes } from '#minikv-checks/cluster/network.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
+import { reachTermTen } from '#minikv-checks/cluster/two-digits.node'
 import type { Check } from '#minikv-checks/harness/check'
 
 /** Several election timeouts of most designs. */
@@ -84,6 +85,36 @@ export const ELECTION_CHECKS: readonly Check[] = [
       cluster.heal()
       cluster.crash('kill', third, fourth)
       await cluster.leader()
+    },
+  }),
+  scenario({
+    name: 'exactly half of the nodes elect no leader, and one more does',
+    checkpoint: 6,
+    seeds: 2,
+    size: [4, 2],
+    async run(cluster) {
+      const nodes = cluster.others()
+      const half = nodes.slice(0, nodes.length / 2)
+      cluster.lab.note(`of ${nodes.length} nodes, only ${list(half)} ${half.length === 1 ? 'starts' : 'start'}`)
+      await cluster.start(...half)
+      await requireNoWinner(cluster, half)
+      const [next = ''] = nodes.slice(half.length)
+      cluster.lab.note(`${next} starts`)
+      await cluster.start(next)
+      await cluster.leader()
+    },
+  }),
+  scenario({
+    name: 'a cluster of one node elects itself',
+    checkpoint: 6,
+    seeds: 1,
+    size: 1,
+    async run(cluster) {
+      await cluster.start('a')
+      if (await cluster.lab.until(() => cluster.monitor.isLeader('a'), RECOVERY_MS)) return
+      const seen =
+        "--peers lists only a, so its own vote is a majority, and no other vote will arrive. After 5 s, a's INFO still did not show role:leader."
+      cluster.lab.failAbout('votes of a majority', 'a candidate with the votes of a majority becomes the leader', seen)
     },
   }),
   scenario({
@@ -191,6 +222,21 @@ export const ELECTION_CHECKS: readonly Check[] = [
       await lab.sleep(ROUND_MS / 2) // the first heartbeat arrives before the rival's request
       cluster.split([voter, winner], [voter, rival])
       await lab.sleep(ROUND_MS)
+    },
+  }),
+  scenario({
+    name: 'a leader makes way for the next when the terms reach two digits',
+    checkpoint: 7,
+    seeds: 1,
+    async run(cluster) {
+      const { lab, monitor } = cluster
+      await boot(cluster)
+      const old = await reachTermTen(cluster)
+      const term = monitor.lastTerm
+      cluster.heal()
+      if (await lab.until(() => monitor.term(old) >= term, RECOVERY_MS)) return
+      const seen = `5 s after the repair, ${old} was still in term ${monitor.term(old)}, although term ${term} had a leader.`
+      lab.failAbout('terms', 'a node adopts any newer term that it sees', seen)
     },
   }),
 ]

@@ -3,8 +3,10 @@
  * scenarios keep every node that lacks an acknowledged write from campaigning.
  */
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
+import { requireNoResult } from '#minikv-checks/cluster/demands.node'
 import { boot, bulk, favour, offer, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
-import { scenario } from '#minikv-checks/cluster/scenario.node'
+import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
+import { countUp, TEN } from '#minikv-checks/cluster/two-digits.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { type Command, isSuccess, showReply } from '#minikv-checks/harness/reply'
 
@@ -65,6 +67,22 @@ async function deposeLeader(cluster: Cluster, isCommitted: boolean): Promise<voi
   await read(cluster, 'x', 'y')
 }
 
+/** The largest minority dies while the indexes have one digit. When they have two, one more follower dies. */
+async function loseFollowers(cluster: Cluster): Promise<void> {
+  const { length } = cluster.nodes
+  await boot(cluster)
+  await countUp(cluster, 3)
+  await cluster.lab.sleep(ROUND_MS)
+  cluster.crash('kill', ...cluster.others(await cluster.leader()).slice(0, Math.floor((length - 1) / 2)))
+  await countUp(cluster, TEN - 2)
+  await read(cluster, 'n')
+  const leader = await cluster.leader()
+  const followers = cluster.others(leader).filter((node) => cluster.working.includes(node))
+  cluster.crash('kill', ...followers.slice(0, 1))
+  const promise = 'a write is acknowledged only once more than half of the nodes have it'
+  await requireNoResult(cluster, promise, leader, ['SET', 'x', '1'])
+}
+
 /** The checks of checkpoints 5b.1 to 5b.6. */
 export const FIRST_WRITE_CHECKS: readonly Check[] = [
   scenario({
@@ -105,6 +123,13 @@ export const FIRST_WRITE_CHECKS: readonly Check[] = [
     },
   }),
   scenario({
+    name: 'a write needs more than half of the nodes, from one node to five',
+    checkpoint: 3,
+    seeds: 5,
+    size: [4, 1, 3, 2, 5],
+    run: loseFollowers,
+  }),
+  scenario({
     name: 'a leader that is cut off answers no read from its old copy',
     checkpoint: 3,
     seeds: 1,
@@ -121,14 +146,18 @@ export const FIRST_WRITE_CHECKS: readonly Check[] = [
   scenario({
     name: 'a follower gets the entries that a broken connection lost',
     checkpoint: 4,
-    seeds: 2,
+    seeds: 4,
     promise: KEEPS_WRITES,
     async run(cluster, seed) {
       const { monitor } = cluster
       const [leader, behind, other] = await boot(cluster)
       const term = monitor.lastTerm
+      // The follower's log ends at index 9 in one of these runs, whether or not a leader begins with an empty entry.
+      const earlier = variant(seed, [0, 0, TEN - 1, TEN - 2])
+      await countUp(cluster, earlier)
+      if (earlier > 0) await cluster.lab.sleep(ROUND_MS)
       cluster.block([leader], [behind])
-      if (seed % 2 === 0) await serve(cluster, 'SET', 'y', bulk('y'))
+      if (seed % 4 === 2) await serve(cluster, 'SET', 'y', bulk('y'))
       await serve(cluster, 'SET', 'x', '1')
       cluster.reset(behind)
       cluster.heal()

@@ -43,6 +43,16 @@ export const FORWARDING_CHECKS: readonly Check[] = [
     },
   }),
   scenario({
+    name: 'a follower forwards a value of 1,000,000 bytes, and returns it',
+    seeds: 1,
+    async run(cluster) {
+      const [, follower] = await boot(cluster)
+      await cluster.lab.sleep(RECOVERY_MS)
+      await requireSuccess(cluster, follower, 'SET', 'x', 'large'.repeat(200_000))
+      await requireSuccess(cluster, follower, 'GET', 'x')
+    },
+  }),
+  scenario({
     name: 'a follower that is cut off tells no stale value, and no false NOTDONE',
     seeds: 6,
     async run(cluster, seed) {

@@ -1,7 +1,8 @@
 /** The checkpoints of step 5a that precede the first leader. A program that elects one in time passes them all. */
-import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
+import { type Cluster, peerOf, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { ROUND_MS } from '#minikv-checks/cluster/moves.node'
 import { scenario } from '#minikv-checks/cluster/scenario.node'
+import { TEN } from '#minikv-checks/cluster/two-digits.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { bulkOf, showReply } from '#minikv-checks/harness/reply'
 
@@ -25,7 +26,8 @@ async function requireExchange(cluster: Cluster, promise: string, one: string, o
   const { lab, network } = cluster
   if (await lab.until(() => network.writes(one, other) > 0 && network.writes(other, one) > 0, RECOVERY_MS)) return
   const [from, to] = network.writes(one, other) === 0 ? [one, other] : [other, one]
-  lab.fail(promise, `${one} and ${other} had both been running for 5 s, and ${from} had sent nothing to ${to}.`)
+  const seen = `${one} and ${other} had both been running for 5 s, and ${from} had sent nothing to ${to}.`
+  lab.fail(promise, `${seen} Each has its own host and port in --peers: ${peerOf(from)} and ${peerOf(to)}.`)
 }
 
 /** The checks of checkpoints 5a.1 to 5a.5. */
@@ -102,15 +104,25 @@ export const LINK_CHECKS: readonly Check[] = [
   scenario({
     name: "a node that starts late adopts its peer's term",
     checkpoint: 5,
-    seeds: 1,
-    async run(cluster) {
+    seeds: 2,
+    async run(cluster, seed) {
       const { lab, monitor } = cluster
       const [early = '', late = ''] = cluster.others()
       lab.note(`only ${early} starts`)
       await cluster.start(early)
       await lab.sleep(RECOVERY_MS)
+      if (seed % 2 === 0) cluster.split()
       lab.note(`${late} starts`)
       await cluster.start(late)
+      if (seed % 2 === 0) {
+        // They meet when one term has two digits, and the other has one. With PreVote, neither term rises.
+        await lab.until(
+          () => monitor.term(early) < 2 || (monitor.term(early) >= TEN && monitor.term(late) >= 2),
+          RECOVERY_MS,
+        )
+        cluster.reset(early)
+        cluster.heal()
+      }
       const hasCaughtUp = () => monitor.lastTerm >= 0 || monitor.term(late) >= monitor.term(early)
       if (await lab.until(hasCaughtUp, RECOVERY_MS)) return
       const seen = `After 5 s, ${early} was in term ${monitor.term(early)}, and ${late} only in term ${monitor.term(late)}.`

@@ -3,6 +3,7 @@ import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { executeEachCommand, KEEPS_WRITES } from '#minikv-checks/cluster/first-writes.node'
 import { audit, boot, bulk, favour, offer, ROUND_MS, read, serve, startLoad } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
+import { countUp, reachTermTen, TEN } from '#minikv-checks/cluster/two-digits.node'
 import type { Check } from '#minikv-checks/harness/check'
 
 const HALF_MESSAGE_BYTES = 50_000
@@ -107,6 +108,30 @@ async function endInMessage(cluster: Cluster): Promise<void> {
   await read(cluster, 'x')
 }
 
+/** A node that missed a write asks for a vote. Its last term, or else its last index, has one digit, and the voter's has two. */
+async function campaignWithFewerDigits(cluster: Cluster, seed: number): Promise<void> {
+  let [, stale] = await boot(cluster)
+  if (variant(seed, ['term', 'index']) === 'term')
+    stale = await reachTermTen(cluster, () => serve(cluster, 'SET', 'x', '1'))
+  else {
+    await countUp(cluster, 3)
+    await cluster.lab.sleep(ROUND_MS)
+    cluster.isolate(stale)
+    await countUp(cluster, TEN - 2)
+  }
+  await serve(cluster, 'SET', 'x', '2')
+  await campaignAfterLeader(cluster, stale)
+}
+
+/** Kills the leader, lets a node that was cut off campaign first, and reads `x`. */
+async function campaignAfterLeader(cluster: Cluster, stale: string): Promise<void> {
+  const leader = await cluster.leader()
+  cluster.reset(stale)
+  cluster.crash('kill', leader)
+  await favour(cluster, stale, cluster.others(stale, leader))
+  await read(cluster, 'x')
+}
+
 /** The checks of checkpoints 5b.7 and 5b.8, the simplest first. */
 export const REPLICATION_CHECKS: readonly Check[] = [
   scenario({
@@ -125,12 +150,15 @@ export const REPLICATION_CHECKS: readonly Check[] = [
       // A design in which the winner fetches what it lacks needs several messages for these.
       for (const key of seed % 7 === 0 ? 'abc' : '') await serve(cluster, 'SET', key, key.repeat(1_000_000))
       await serve(cluster, 'SET', 'x', '2')
-      const leader = await cluster.leader()
-      cluster.reset(stale)
-      cluster.crash('kill', leader)
-      await favour(cluster, stale, cluster.others(stale, leader))
-      await read(cluster, 'x')
+      await campaignAfterLeader(cluster, stale)
     },
+  }),
+  scenario({
+    name: 'a voter compares logs correctly when a term or an index reaches 10',
+    checkpoint: 7,
+    seeds: 2,
+    promise: KEEPS_WRITES,
+    run: campaignWithFewerDigits,
   }),
   scenario({
     name: 'the leader executes commands, and its successor has the data',
@@ -264,6 +292,7 @@ export const REPLICATION_CHECKS: readonly Check[] = [
     name: 'commands are linearizable while one leader after another fails',
     checkpoint: 8,
     seeds: 6,
+    size: [3, 3, 3, 3, 5, 4],
     async run(cluster, seed) {
       const { lab, random } = cluster
       cluster.network.dropsPackets = seed % 3 === 0

@@ -2,6 +2,7 @@
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { audit, boot, offer, ROUND_MS, read, serve, startLoad } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
+import { countUp, reachTermTen, TEN } from '#minikv-checks/cluster/two-digits.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { isUnanswered, showReply } from '#minikv-checks/harness/reply'
 
@@ -101,6 +102,21 @@ export const RESTART_CHECKS: readonly Check[] = [
         await read(cluster, 'n')
         cluster.lab.requireLinearizable(DURABLE)
       }
+    },
+  }),
+  scenario({
+    name: 'a restart keeps term 10, entry 10, and the data of a cluster of one',
+    seeds: 2,
+    size: [3, 1],
+    promise: DURABLE,
+    async run(cluster) {
+      await boot(cluster)
+      if (cluster.nodes.length > 1) await reachTermTen(cluster)
+      await countUp(cluster, TEN)
+      await serve(cluster, 'SET', 'n', '0')
+      cluster.crash('power failure', ...cluster.nodes)
+      await cluster.recover()
+      await read(cluster, 'n')
     },
   }),
   scenario({ name: 'a node that restarts does not vote twice in a term', seeds: 18, run: forgetVote }),

@@ -7,6 +7,8 @@ import { type Check, simulated } from '#minikv-checks/harness/check'
 export const EVENTS_MAX = 400_000
 const SHRINK_RUNS_MAX = 40
 
+type Size = 1 | 2 | 3 | 4 | 5
+
 /** A run of a scenario. */
 export interface Plan {
   readonly seed: number
@@ -19,10 +21,10 @@ export interface Scenario {
   readonly name: string
   readonly checkpoint?: number
   readonly seeds: number
-  /** The number of members at the start. Default: 3. */
-  readonly size?: 2 | 3 | 4 | 5
+  /** The number of members at the start, or the numbers at which the seeds take turns. Default: 3. */
+  readonly size?: Size | readonly Size[]
   /** The number of further hosts, which can join. Default: 0. */
-  readonly spares?: 1 | 2 | 3
+  readonly spares?: 0 | 1 | 2 | 3
   /** The promise that a wrong reply breaks. Default: that the replies are linearizable. */
   readonly promise?: string
   /** No node has been started. The seeds count from 1, so a script can take turns at its variants. */
@@ -44,10 +46,17 @@ export function scenario({ run, ...settings }: Scenario): Check {
 
 /** Like `scenario`, for a check that makes its own plans. */
 export function scenarioWith<Own extends Plan>(
-  { name, checkpoint, seeds, size = 3, spares, promise = 'the cluster behaves like one store' }: Omit<Scenario, 'run'>,
+  {
+    name,
+    checkpoint,
+    seeds,
+    size = 3,
+    spares = 0,
+    promise = 'the cluster behaves like one store',
+  }: Omit<Scenario, 'run'>,
   { run, ...planning }: Pick<Check<Own>, 'plan' | 'guide'> & { run(cluster: Cluster, plan: Own): Promise<void> },
 ): Check {
-  const hosts = [...'abcdefgh'].slice(0, size + (spares ?? 0))
+  const hosts = [...'abcdefgh'].slice(0, Math.max(...[size].flat()) + spares)
   /** How many actions the run of each plan has reached. */
   const reached = new WeakMap<Plan, number>()
   return simulated<Own>({
@@ -64,7 +73,9 @@ export function scenarioWith<Own extends Plan>(
         reached.set(plan, ++count)
         return !plan.skipped.includes(count)
       }
-      await run(new Cluster(lab, hosts, new Random(plan.seed).fork(name), acts, hosts.slice(0, size)), plan)
+      const founders = hosts.slice(0, typeof size === 'number' ? size : variant(plan.seed, size))
+      const nodes = hosts.slice(0, founders.length + spares)
+      await run(new Cluster(lab, nodes, new Random(plan.seed).fork(name), acts, founders), plan)
       lab.requireLinearizable(promise)
     },
     *smaller(plan) {

@@ -25,7 +25,7 @@ async function stop(lab: Lab, node: string, signal: NodeJS.Signals, timeoutMs: n
 }
 
 /** Stops a node while clients count, one command at a time. Returns how many commands succeeded. */
-async function stopUnderLoad(lab: Lab, node: string, delayMs: number): Promise<number> {
+async function stopUnderLoad(lab: Lab, node: string, delayMs: number, signal: NodeJS.Signals): Promise<number> {
   let [count, signalMs] = [0, Infinity]
   const work = async (name: string) => {
     const client = lab.connect(node, { name, isUnrecorded: true })
@@ -42,10 +42,10 @@ async function stopUnderLoad(lab: Lab, node: string, delayMs: number): Promise<n
   await lab.sleep(delayMs)
   signalMs = lab.sim.nowMs
   const countAtSignal = count
-  const stopping = stop(lab, node, 'SIGTERM', EXIT_MS)
+  const stopping = stop(lab, node, signal, EXIT_MS)
   await lab.sleep(1)
   if (lab.program(node).isListening)
-    lab.fail('a node that stops accepts no new connection', `${node} was still listening after SIGTERM.`)
+    lab.fail('a node that stops accepts no new connection', `${node} was still listening after ${signal}.`)
   await Promise.all([stopping, clients])
   lab.aimsAt('a command is in progress at the signal', count > countAtSignal)
   return count
@@ -67,7 +67,7 @@ async function restartInTurn(cluster: Cluster, seed: number): Promise<void> {
   ])) {
     await cluster.leader()
     await lab.sleep(cluster.patienceMs)
-    count += await stopUnderLoad(lab, node, 20 + random.uniform() * 30)
+    count += await stopUnderLoad(lab, node, 20 + random.uniform() * 30, variant(seed, ['SIGTERM', 'SIGINT']))
     await cluster.start(node)
   }
   await read(cluster, 'other')
@@ -102,7 +102,7 @@ export const SHUTDOWN_CHECKS: readonly Check[] = [
       await lab.listening()
       await lab.connect().send('GET', 'x')
       program.disk.delaySyncs(15)
-      const count = await stopUnderLoad(lab, program.name, delayMs)
+      const count = await stopUnderLoad(lab, program.name, delayMs, variant(lab.sim.seed, ['SIGTERM', 'SIGINT']))
       await program.start()
       await lab.listening()
       requireCount(lab, await lab.connect().send('GET', 'n'), count)

@@ -15,8 +15,16 @@ const TIMEOUT_MS = 400
 const CLUSTERS = ['abc', 'a', 'ab', 'abcd', 'abcde'].map((ids) => [...ids])
 /** One log for each way in which a log can end. */
 const ENDINGS = LOGS.filter((terms) => terms.slice(0, -1).every((term) => term === 1))
-/** Pairs of logs to compare. In the last ones, a length has more digits than the other, or dwarfs the terms. */
-const LOG_PAIRS = [...product(ENDINGS, ENDINGS), ...product([longLog(9), longLog(0, 10)], [longLog(2_000)])]
+/** Logs whose lengths or last terms differ in their number of digits. */
+const AROUND_TEN = [longLog(9), longLog(10), [9, 9], [9, 10]]
+/** Pairs of logs to compare. In the last ones, a length dwarfs the terms. */
+const LOG_PAIRS = [
+  ...product(ENDINGS, ENDINGS),
+  ...product(AROUND_TEN, AROUND_TEN),
+  ...product([longLog(9), longLog(0, 10)], [longLog(2_000)]),
+]
+/** A node's term, and that of a message. */
+const TERM_PAIRS = [...product([TERM], range(TERM - 1, TERM + 2)), ...product([9, 10], [9, 10])]
 const ELECTION = { start: 'startElection', count: 'onVote' } as const
 const TRIAL = { start: 'startPreVote', count: 'onPreVote' } as const
 
@@ -41,6 +49,11 @@ function leaderOf({ role }: FakeNode): string | undefined {
 
 function endOf(log: Terms): LogEnd {
   return { lastIndex: log.length, lastTerm: log.at(-1) ?? 0 }
+}
+
+/** Returns a term in which nodes can have these logs. */
+function termFor(...logs: readonly Terms[]): number {
+  return Math.max(TERM, ...logs.map((log) => endOf(log).lastTerm))
 }
 
 function isAsRecent(log: Terms, other: Terms): boolean {
@@ -144,19 +157,19 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
   }),
 
   contract('5a.5', (probe, election, { dropsOlder, follows, ignoresOthers }) => {
-    for (const [setup, term] of product(setupsAt(probe), range(TERM - 1, TERM + 2))) {
-      const node = new FakeNode(probe, election, setup)
+    for (const [setup, [own, term]] of product(setupsAt(probe), TERM_PAIRS)) {
+      const node = new FakeNode(probe, election, { ...setup, term: own })
       const { returned, isUnchanged } = node.handle('acceptTerm', term)
-      if (term <= TERM)
+      if (term <= own)
         ignoresOthers(
           isUnchanged,
-          `leave the role, the term, the vote and the timer as they are, because term ${term} is not newer than ${TERM}`,
+          `leave the role, the term, the vote and the timer as they are, because term ${term} is not newer than ${own}`,
         )
       dropsOlder(
-        returned === term >= TERM && node.state.term === Math.max(term, TERM),
-        `${term > TERM ? 'move to' : 'stay in'} term ${Math.max(term, TERM)} and return ${term >= TERM}, because the message's term ${term} is ${term < TERM ? '' : 'not '}older than the node's`,
+        returned === term >= own && node.state.term === Math.max(term, own),
+        `${term > own ? 'move to' : 'stay in'} term ${Math.max(term, own)} and return ${term >= own}, because the message's term ${term} is ${term < own ? '' : 'not '}older than the node's`,
       )
-      if (term > TERM)
+      if (term > own)
         follows(node.role.name === 'follower', `make the node a follower in term ${term}, whatever its role was`)
     }
   }),
@@ -249,10 +262,11 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
       saysEnd(hasSentEnd(new FakeNode(probe, election, { log }).handle('startElection'), log), expectEnd(log))
     const voters = setupsAt(probe).filter(({ votedFor }) => votedFor === undefined)
     for (const [[log, other], setup] of product(LOG_PAIRS, voters)) {
-      const effects = askForVote(new FakeNode(probe, election, { ...setup, log }), 'b', other)
+      const term = termFor(log, other)
+      const effects = askForVote(new FakeNode(probe, election, { ...setup, term, log }), 'b', other)
       const isRecent = isAsRecent(other, log)
       recentLog(
-        hasSent(effects, 'vote', ['b']) === isRecent,
+        hasSent(effects, 'vote', ['b'], term) === isRecent,
         () => `${isRecent ? 'vote for' : 'refuse'} b, because ${compareLogs(other, log)}`,
         undefined,
         isRecent ? VOTE_MISTAKES.refusesRecent : VOTE_MISTAKES.grantsOlder,
@@ -302,7 +316,7 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
       const effects = new FakeNode(probe, election, setup).handle('onPreVoteRequest', request, log)
       changesNothing(effects.isUnchanged, 'leave its role, its term, its vote and its timer as they are')
       saysYes(
-        hasSent(effects, 'preVote', isYes ? ['b'] : []),
+        hasSent(effects, 'preVote', isYes ? ['b'] : [], setup.term),
         `send ${isYes ? "{ type: 'preVote' } to b" : 'nothing'}, because ${why}`,
       )
     }
@@ -323,7 +337,8 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
         silenceMs > TIMEOUT_MS,
         `performance.now() is ${silenceMs > TIMEOUT_MS ? 'more' : 'less'} than ${TIMEOUT_MS} ms after node.leaderHeardAt`,
       )
-    for (const [log, other] of LOG_PAIRS) ask({ log }, other, isAsRecent(other, log), compareLogs(other, log))
+    for (const [log, other] of LOG_PAIRS)
+      ask({ term: termFor(log, other), log }, other, isAsRecent(other, log), compareLogs(other, log))
   }),
 
   contract('7d.7', (probe, election, { onlyMembers, answersStrangers }) => {

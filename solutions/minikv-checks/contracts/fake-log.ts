@@ -20,8 +20,12 @@ export const LOGS: readonly Terms[] = sequences([1, 2, TERM], 0, 3).filter((term
 /** The logs that a leader can have: they end with an entry of its own. */
 export const LEADER_LOGS: readonly Terms[] = LOGS.filter((terms) => terms.at(-1) === TERM)
 
+/** A leader's log in which the index and the term both go from 9 to 10, where their order as text is the wrong one. */
+export const TWO_DIGIT_LOG: Terms = [...Array(9).fill(9), 10, 10]
+
 export class FakeLog implements FollowerLog, LeaderLog, SnapshotLog {
-  readonly term: number = TERM
+  /** `TERM`, unless the log ends in a later one. */
+  readonly term: number
   readonly entries: Entry[]
   commitIndex: number
   installed: Snapshot | undefined
@@ -29,6 +33,7 @@ export class FakeLog implements FollowerLog, LeaderLog, SnapshotLog {
 
   /** The entries before the index `start` count as compacted. */
   constructor(terms: Terms, commitIndex = 0, start = 0) {
+    this.term = Math.max(TERM, terms.at(-1) ?? 0)
     this.entries = entriesOf(terms)
     this.commitIndex = commitIndex
     this.#start = start

@@ -26,6 +26,7 @@ const EVENTS: Readonly<Record<keyof Handlers, string>> = {
 export interface Setup {
   readonly members?: readonly string[]
   readonly role?: ElectionNode['role']['name']
+  readonly term?: number
   readonly leader?: string
   readonly votedFor?: string
   readonly log?: Terms
@@ -66,7 +67,7 @@ export class FakeNode implements ElectionNode {
     if (name === 'follower') this.role = { name, ...(leader && { leader }) }
     else this.role = name === 'leader' ? { name } : { name, votes: new Set([this.id]) }
     const state = {
-      term: TERM,
+      term: setup.term ?? TERM,
       votedFor,
       lastIndex: log.length,
       termAt: (index: number) => log[index - 1] ?? 0,

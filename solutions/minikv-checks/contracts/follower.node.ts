@@ -12,6 +12,7 @@ import {
   longLog,
   showEntries,
   type Terms,
+  TWO_DIGIT_LOG,
 } from '#minikv-checks/contracts/fake-log'
 import { product, range } from '#minikv-checks/contracts/inputs'
 import type { ShownLog } from '#minikv-checks/contracts/log-table'
@@ -49,6 +50,12 @@ function* cases(): Generator<Case> {
       for (const end of range(previous, leader.length))
         for (const [ownCommit, leaderCommit] of commits)
           yield { own, ownCommit, leader, leaderCommit, agreed, previous, end }
+  }
+  // Each index and term has one digit in some cases, and two in others.
+  for (const own of [TWO_DIGIT_LOG.slice(0, 9), TWO_DIGIT_LOG.slice(0, 10), Array(10).fill(9)]) {
+    const agreed = agreementOf(own, TWO_DIGIT_LOG)
+    for (const [previous, end, leaderCommit] of product(range(8, 10), range(9, 11), [9, 10]))
+      if (previous <= end) yield { own, ownCommit: 8, leader: TWO_DIGIT_LOG, leaderCommit, agreed, previous, end }
   }
   // A follower that was away for long: it lacks many entries, or has many of a deposed leader.
   const leader = longLog(300, 0, 900)

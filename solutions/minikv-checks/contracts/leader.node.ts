@@ -6,13 +6,26 @@ import type { Indexes } from '#minikv/raft-views'
 import type * as Reads from '#minikv/read-queue'
 import type { Read } from '#minikv/request'
 import { type Contract, contractsOf, type Demand, type Demands } from '#minikv-checks/contracts/contract'
-import { FakeLog, LEADER_LOGS, longLog, showLog, TERM, type Terms } from '#minikv-checks/contracts/fake-log'
+import {
+  FakeLog,
+  LEADER_LOGS,
+  longLog,
+  showLog,
+  TERM,
+  type Terms,
+  TWO_DIGIT_LOG,
+} from '#minikv-checks/contracts/fake-log'
 import { product, range, sequences } from '#minikv-checks/contracts/inputs'
 import { type Probe, show } from '#minikv-checks/contracts/probe.node'
 import { COMMIT_MISTAKES } from '#minikv-checks/contracts/raft-mistakes'
 import { countOf } from '#minikv-checks/contracts/wording'
 
 const LAST_INDEX = 3
+/** Where the leader's log ends, and the indexes that replies name. In the second, they differ in their number of digits. */
+const REPLY_RANGES = [
+  { last: LAST_INDEX, named: range(0, LAST_INDEX) },
+  { last: 11, named: range(8, 10) },
+]
 /** Match indexes in a long log, with different numbers of digits. */
 const FAR_APART = [
   [9, 1_000],
@@ -61,10 +74,10 @@ function checkCommits(
     const [log, reached] = [new FakeLog(terms, before), majorityOf(all)]
     probe.begin(
       'advanceCommitIndex',
-      () => `the leader of term ${TERM} has commit index ${before}, and indexes is ${show(all)}`,
+      () => `the leader of term ${log.term} has commit index ${before}, and indexes is ${show(all)}`,
     )
     probe.attempt(() => rules.advanceCommitIndex(log, [...all]))
-    const isOwn = log.termAt(reached) === TERM
+    const isOwn = log.termAt(reached) === log.term
     const expected = Math.max(before, isOwn ? reached : 0)
     // No leader can overwrite what every member has, so a rule may commit that too.
     const safe = Math.max(expected, Math.min(...all))
@@ -123,7 +136,7 @@ function checkTaking(
     )
     knowsCommits(
       isCurrent,
-      `keep all reads waiting until the entry at the commit index is of the leader's own term, ${TERM}`,
+      `keep all reads waiting until the entry at the commit index is of the leader's own term, ${log.term}`,
     )
     promptly(waiting.delete(id), 'return only reads that were added, and remove each from the queue when it does')
   }
@@ -147,8 +160,9 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
         `return { nextIndex: ${last + 1}, matchIndex: 0 }: the leader sends what follows its last entry, and the follower has confirmed nothing yet`,
       )
     }
-    for (const confirmed of sequences(range(0, LAST_INDEX), 2)) {
-      const follower = rules.initialIndexes(LAST_INDEX)
+    const runs = REPLY_RANGES.flatMap(({ last, named }) => product([last], sequences(named, 2)))
+    for (const [last, confirmed] of runs) {
+      const follower = rules.initialIndexes(last)
       for (const index of confirmed) {
         const before = reply(probe, rules, follower, true, index)
         const expected = Math.max(before.matchIndex, index)
@@ -162,8 +176,11 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
 
   indexes('5b.4', (probe, rules, { goesBack, skips }) => {
     // Only the states that the reader's own rule can reach are fair.
-    for (const replies of sequences(product([false, true], range(0, LAST_INDEX)), 1, 3)) {
-      const follower = rules.initialIndexes(LAST_INDEX)
+    const runs = REPLY_RANGES.flatMap(({ last, named }) =>
+      product([last], sequences(product([false, true], named), 1, 3)),
+    )
+    for (const [last, replies] of runs) {
+      const follower = rules.initialIndexes(last)
       for (const [accepted, index] of replies) {
         const { nextIndex, matchIndex } = reply(probe, rules, follower, accepted, index)
         const limit = accepted ? Math.max : Math.min
@@ -202,17 +219,21 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
 
   commit('5b.8', (probe, rules, { ownTerm }) => {
     for (const terms of LEADER_LOGS) checkCommits(probe, rules, terms, ownTerm)
+    checkCommits(probe, rules, TWO_DIGIT_LOG, ownTerm, sequences([8, 9, 10], 2))
     checkCommits(probe, rules, longLog(600, 0, 600), ownTerm, FAR_APART)
   }),
 
   reads('7c.1', (probe, { ReadQueue }, demands) => {
     const { rises, laterRound, promptly } = demands
-    const terms = [1, TERM]
-    for (const [turns, firstCommit] of product(sequences(TURNS, 1, 3), [terms.length, 0])) {
+    const runs = [
+      ...product([[1, TERM]], sequences(TURNS, 1, 3), [2, 0]),
+      ...product([[9, 10]], sequences(TURNS, 1), [1]),
+    ]
+    for (const [terms, turns, firstCommit] of runs) {
       probe.begin(
         'ReadQueue.round',
         () =>
-          `a new queue at the leader of term ${TERM}, which has ${showLog(terms)}, and the calls below. takeConfirmed gets the highest round that a majority has answered`,
+          `a new queue at the leader of term ${terms.at(-1)}, which has ${showLog(terms)}, and the calls below. takeConfirmed gets the highest round that a majority has answered`,
       )
       const queue = new ReadQueue()
       rises(queue.round === 0, 'start with round 0', () => `round is ${queue.round}`)
@@ -262,7 +283,7 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
     )
     const queue = new ReadQueue()
     for (const number of range(1, MANY_READS)) queue.add(readOf(`read ${number}`))
-    const { length } = queue.takeConfirmed(queue.round, new FakeLog(terms, terms.length))
+    const { length } = queue.takeConfirmed(queue.round, new FakeLog([1, TERM], 2))
     promptly(length === MANY_READS, `return all ${MANY_READS} reads`, `it returned ${length}`)
   }),
 ]

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type * as Rules from '#minikv/member-rules'
 import type { LoggedMembership, Membership } from '#minikv/membership'
 import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
-import { FakeLog, LEADER_LOGS, TERM } from '#minikv-checks/contracts/fake-log'
+import { FakeLog, LEADER_LOGS, TWO_DIGIT_LOG } from '#minikv-checks/contracts/fake-log'
 import { product, range, subsets } from '#minikv-checks/contracts/inputs'
 import { show } from '#minikv-checks/contracts/probe.node'
 import { listOf } from '#minikv-checks/contracts/wording'
@@ -35,7 +35,10 @@ function showLogged(logged: readonly LoggedMembership[]): string {
 /** The checks of the membership in force, and of the conditions for a change. */
 export const MEMBER_CONTRACTS: readonly Contract[] = [
   contract('7d.3', (probe, rules, { tracks, inForce }) => {
-    for (const [indexes, index] of product(subsets([2, 3, 5]), range(1, 6))) {
+    for (const [indexes, index] of [
+      ...product(subsets([2, 3, 5]), range(1, 6)),
+      ...product(subsets([9, 10]), range(9, 11)),
+    ]) {
       const input = `the log's memberships, named here after their indexes: ${showLogged(loggedAt(indexes))}`
       for (const membership of [undefined, membershipOf(['NEW'])]) {
         const stored = `${membership === undefined ? 'An ordinary entry' : 'The membership NEW'} is stored at index ${index}`
@@ -71,18 +74,18 @@ export const MEMBER_CONTRACTS: readonly Contract[] = [
   }),
 
   contract('7d.4', (probe, rules, { waits, nothingElse }) => {
-    for (const terms of LEADER_LOGS) {
+    for (const terms of [...LEADER_LOGS, TWO_DIGIT_LOG]) {
       for (const [commitIndex, index] of product(range(0, terms.length), range(0, terms.length))) {
         const log = new FakeLog(terms, commitIndex)
         const input = () =>
-          `the leader of term ${TERM} has ${log}. ${index === 0 ? 'No entry changes the members' : `The latest change of the members is entry ${index}`} (membershipIndex ${index})`
+          `the leader of term ${log.term} has ${log}. ${index === 0 ? 'No entry changes the members' : `The latest change of the members is entry ${index}`} (membershipIndex ${index})`
         const reason = probe.call('reasonToWait', input, () => rules.reasonToWait(log, index))
         if (index > commitIndex)
           waits(
             typeof reason === 'string',
             `return a reason, because the change in entry ${index} is not committed yet`,
           )
-        else if (log.termAt(commitIndex) !== TERM)
+        else if (log.termAt(commitIndex) !== log.term)
           waits(
             typeof reason === 'string',
             "return a reason until the entry at the commit index is of the leader's own term. Before that, an earlier leader's unfinished change may survive in another node's log",
@@ -125,8 +128,12 @@ export const MEMBER_CONTRACTS: readonly Contract[] = [
   }),
 
   contract('7d.7', (probe, rules, { onlyMembers, seesThrough }) => {
+    // The node is neither the first nor the last of a list.
     const having = (standing: (typeof STANDINGS)[number]) =>
-      membershipOf(standing === 'a member' ? ['b', 'a'] : ['b'], standing === 'removed' ? ['x', 'a'] : ['x'])
+      membershipOf(
+        standing === 'a member' ? ['b', 'a', 'c'] : ['b', 'c'],
+        standing === 'removed' ? ['x', 'a', 'y'] : ['x', 'y'],
+      )
     for (const [latest, committed] of product(STANDINGS, STANDINGS)) {
       if (STANDINGS.indexOf(committed) > STANDINGS.indexOf(latest)) continue
       const hasForgotten = latest === 'removed' && committed === 'unknown'

@@ -5,7 +5,7 @@ import type { Install, SnapshotReply } from '#minikv/messages'
 import type { Snapshot } from '#minikv/snapshot'
 import type * as Receiver from '#minikv/snapshot-receiver'
 import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
-import { agreementOf, canCoexist, FakeLog, LOGS, showLog } from '#minikv-checks/contracts/fake-log'
+import { agreementOf, canCoexist, FakeLog, LOGS, showLog, TWO_DIGIT_LOG } from '#minikv-checks/contracts/fake-log'
 import { product, range, sequences } from '#minikv-checks/contracts/inputs'
 import { type Probe, show } from '#minikv-checks/contracts/probe.node'
 import { countOf, listOf } from '#minikv-checks/contracts/wording'
@@ -36,7 +36,7 @@ const contract = contractsOf<typeof Receiver>('snapshot-receiver.ts')
 function installOf(index: number, offset = 0, end = TOTALS[index] ?? 0): Install {
   const snapshot: Snapshot = {
     index,
-    term: LEADER[index - 1] ?? 0,
+    term: LEADER[index - 1] ?? TWO_DIGIT_LOG[index - 1] ?? 0,
     commands: range(offset, end - 1).map((at) => ({ name: 'SET', key: `${at}`, value: `${index}` })),
     sessions: [['a', index, []]],
     membership: { members: [], removed: ['x'] },
@@ -91,13 +91,17 @@ function receiverFor(probe: Probe, module: typeof Receiver): (log: FakeLog, piec
 /** The checks of a whole snapshot, and of its pieces in any order. */
 export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
   contract('7b.1', (probe, { SnapshotReceiver }, { installs, keepsLog, confirms }) => {
-    for (const [terms, index] of product(LOGS, range(1, LEADER.length))) {
-      if (!canCoexist(terms, LEADER)) continue
-      const agreed = agreementOf(terms, LEADER)
+    const aroundTen = [TWO_DIGIT_LOG.slice(0, 9), TWO_DIGIT_LOG, Array(10).fill(9)]
+    for (const [terms, index, leader] of [
+      ...product(LOGS, range(1, LEADER.length), [LEADER]),
+      ...product(aroundTen, [9, 10], [TWO_DIGIT_LOG]),
+    ]) {
+      if (!canCoexist(terms, leader)) continue
+      const agreed = agreementOf(terms, leader)
       for (const [commitIndex, isCompacted] of product(range(0, agreed), [false, true])) {
         const log = new FakeLog(terms, commitIndex, isCompacted ? commitIndex : 0)
         const input = () =>
-          `the follower has ${showLog(terms, commitIndex)}${isCompacted ? ', compacted up to there' : ''}. It gets a whole snapshot that ends with entry ${index} of term ${LEADER[index - 1]}`
+          `the follower has ${showLog(terms, commitIndex)}${isCompacted ? ', compacted up to there' : ''}. It gets a whole snapshot that ends with entry ${index} of term ${leader[index - 1]}`
         const reply = probe.call(NAME, input, () => new SnapshotReceiver().accept(log, installOf(index)))
         probe.note(() => `${describeInstalled(log)}; the commit index is ${log.commitIndex}`)
         if (agreed < index)
@@ -175,10 +179,23 @@ export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
       )
     }
     const total = LARGE.pieces * LARGE.commandsPerPiece
-    probe.begin(NAME, `a snapshot of ${total} commands arrives in ${LARGE.pieces} pieces, in order`)
+    probe.begin(
+      NAME,
+      `a snapshot of ${total} commands arrives in ${LARGE.pieces} pieces, in order. A copy of the second follows the third`,
+    )
     const [receiver, log] = [new module.SnapshotReceiver(), new FakeLog([])]
-    for (let offset = 0; offset < total; offset += LARGE.commandsPerPiece)
+    const deliver = (offset: number) =>
       receiver.accept(log, { ...installOf(2, offset, offset + LARGE.commandsPerPiece), total })
+    for (let offset = 0; offset < total; offset += LARGE.commandsPerPiece) {
+      deliver(offset)
+      if (offset !== 2 * LARGE.commandsPerPiece) continue
+      const reply = deliver(offset - LARGE.commandsPerPiece)
+      counts(
+        reply?.accepted === true,
+        `accept the piece at offset ${offset - LARGE.commandsPerPiece} as a repeat, because it has ${offset + LARGE.commandsPerPiece} commands`,
+        () => `it returned ${show(reply)}`,
+      )
+    }
     const { commands = [] } = log.installed ?? {}
     const inPlace = commands.filter((command, at) => command?.key === `${at}`).length
     assembles(

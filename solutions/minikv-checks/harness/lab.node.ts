@@ -18,7 +18,7 @@ import type { World } from '#sim/world.node'
 /** The host on which a check runs. */
 export const CLIENT_HOST = 'client'
 /** How long a program may take to start listening. */
-const START_MS_MAX = 5_000
+export const START_MS_MAX = 5_000
 
 export class Lab {
   /** For `partition`, `heal`, `pause`, `resume`, `reset`, `skew` and `nowMs`. */

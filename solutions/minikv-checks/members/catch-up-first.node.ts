@@ -4,6 +4,7 @@ import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, requireLeaderStays, requireNoResult, requireStepDown } from '#minikv-checks/cluster/demands.node'
 import type { Change } from '#minikv-checks/cluster/membership'
 import { bulk, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
+import { list } from '#minikv-checks/cluster/network.node'
 import { writeMany } from '#minikv-checks/cluster/replication.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
@@ -23,11 +24,13 @@ import { bootWith, fill } from '#minikv-checks/snapshots/moves.node'
 
 const CATCH_UP_FIRST = 'the leader adds a node only once it has nearly caught up'
 const NO_CHANGE = 'a command that got NOTDONE or ERR changes nothing'
+/** The promise that a removal breaks if it stops the cluster. */
+export const KEEPS_MAJORITY = 'the leader refuses a removal after which no majority would be up'
 /** The 2 s after which a node counts as down, and some tolerance. */
-const DOWN_MS = 2_300
+export const DOWN_MS = 2_300
 
 /** Sends a change to the leader a few times, and fails unless it is refused each time. `why` is a clause. */
-async function requireRefused(cluster: Cluster, promise: string, change: Change, why: string): Promise<void> {
+export async function requireRefused(cluster: Cluster, promise: string, change: Change, why: string): Promise<void> {
   for (let tries = 0; tries < 2; tries++) {
     const reply = await ask(cluster, await cluster.leader(), change)
     if (!['NOTDONE', 'ERR'].includes(errorCode(reply) ?? '')) {
@@ -90,6 +93,21 @@ async function compactDuringCatchUp(cluster: Cluster): Promise<void> {
   })
   cluster.heal()
   await commit(cluster, ['ADD', 'd'])
+}
+
+/** With two of five down, a removal would leave two of four. Once one of those is removed, it leaves two of three. */
+async function removeWithTwoDown(cluster: Cluster): Promise<void> {
+  const [, first, second] = await bootWithData(cluster)
+  cluster.crash('kill', first, second)
+  await cluster.lab.sleep(DOWN_MS)
+  await serve(cluster, 'SET', 'x', '2')
+  if (cluster.working.length > 3) return
+  const [follower = ''] = cluster.others(first, second, await cluster.leader())
+  const why = `${list([first, second])} had been down for more than 2 s. Without ${follower}, only two of four members would be up`
+  await requireRefused(cluster, KEEPS_MAJORITY, ['REMOVE', follower], why)
+  if (!(await removeFollower(cluster, first)) || !(await removeFollower(cluster, follower))) return
+  await requireAgreement(cluster, NO_CHANGE)
+  await read(cluster, 'x')
 }
 
 /** The checks of checkpoint 7d.6, the simplest first. */
@@ -156,12 +174,17 @@ export const CATCH_UP_FIRST_CHECKS: readonly Check[] = [
       cluster.lab.aimsAt('the majority needs the other follower', isNeeded)
       if (!isNeeded) return
       const [follower = ''] = cluster.others(down, await cluster.leader())
-      const promise = 'the leader refuses a removal after which no majority would be up'
-      await requireRefused(cluster, promise, ['REMOVE', follower], `${down} had been down for more than 2 s`)
+      await requireRefused(cluster, KEEPS_MAJORITY, ['REMOVE', follower], `${down} had been down for more than 2 s`)
       await serve(cluster, 'SET', 'x', '3')
       await removeFollower(cluster, down)
       await requireAgreement(cluster, NO_CHANGE)
       await read(cluster, 'x')
     },
+  }),
+  scenario({
+    name: 'while two of five members are down, no third can be removed',
+    seeds: 1,
+    size: 5,
+    run: removeWithTwoDown,
   }),
 ]

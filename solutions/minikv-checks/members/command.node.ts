@@ -27,6 +27,8 @@ const MALFORMED: readonly Command[] = [
     'd=:7401',
     'd=d:',
     'd=d:port',
+    'd=d:0',
+    'd=d:65536',
     'd=d:70000',
     'd=d:7401,e=e:7401',
     'd\r\n+OK',
@@ -60,7 +62,7 @@ export const INFO_CHECKS: readonly Check[] = [
 export const COMMAND_CHECKS: readonly Check[] = [
   scenario({
     name: 'a well-formed MEMBER command gets no ERR, in upper or lower case',
-    seeds: 3,
+    seeds: 5,
     spares: 1,
     async run(cluster, seed) {
       const [leader, follower, other] = await boot(cluster)
@@ -68,6 +70,8 @@ export const COMMAND_CHECKS: readonly Check[] = [
         [leader, 'MEMBER', 'REMOVE', other],
         [follower, 'member', 'remove', other],
         [leader, 'Member', 'Add', peerOf('d')],
+        [follower, 'MEMBER', 'ADD', 'd=d:65535'],
+        [follower, 'MEMBER', 'ADD', 'd=127.0.0.1:1'],
       ])
       const reply = await cluster.request(node, command)
       if (reply === 'OK' || ['NOTDONE', 'UNCERTAIN'].includes(errorCode(reply) ?? '')) return

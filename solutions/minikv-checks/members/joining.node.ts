@@ -67,6 +67,26 @@ async function waitToJoin(cluster: Cluster, seed: number): Promise<void> {
   lab.fail("a node that starts with --join doesn't campaign until it is a member", seen)
 }
 
+/** Two nodes join, and then a founder and a newcomer leave. No later change may make the cluster forget an earlier one. */
+async function changeFourTimes(cluster: Cluster, seed: number): Promise<void> {
+  if (seed % 2 === 0) snapshotOften(cluster)
+  const [, founder] = await bootWithData(cluster)
+  if (!(await add(cluster, 'd')) || !(await add(cluster, 'e'))) return
+  await requireAgreement(cluster, SAME_MEMBERS)
+  for (const node of [founder, 'd']) {
+    if (!(await removeFollower(cluster, node))) return
+    cluster.crash('kill', node)
+  }
+  if (seed % 2 === 0) {
+    await fillLog(cluster)
+    await cluster.reboot('kill', ...cluster.members)
+    await read(cluster, 'x')
+  }
+  const promise = 'adding an ID that is or ever was a member gets ERR'
+  for (const node of [founder, 'd', 'e']) await requireRefusal(cluster, promise, ['MEMBER', 'ADD', peerOf(node)])
+  await requireAgreement(cluster, SAME_MEMBERS)
+}
+
 /** The checks of checkpoint 7d.5, the simplest first. */
 export const JOINING_CHECKS: readonly Check[] = [
   scenario({
@@ -182,5 +202,11 @@ export const JOINING_CHECKS: readonly Check[] = [
       await refuse('adding an ID that was removed gets ERR', withId(removed, 'd'))
       await requireAgreement(cluster, 'a command that got ERR changes nothing')
     },
+  }),
+  scenario({
+    name: 'after several changes, every ID that was used stays taken',
+    seeds: 2,
+    spares: 2,
+    run: changeFourTimes,
   }),
 ]

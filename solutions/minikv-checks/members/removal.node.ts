@@ -70,10 +70,15 @@ async function pairWithRemoved(cluster: Cluster, seed: number): Promise<void> {
 
 /** A leader that is cut off logs a removal, perhaps takes a snapshot, and then gets its successor's entries instead. */
 async function overwriteChange(cluster: Cluster, seed: number): Promise<void> {
-  const kind = variant(seed, ['running', 'restart', 'snapshot', 'late in the log'])
+  const kind = variant(seed, ['running', 'restart', 'snapshot', 'late in the log', 'second change'])
   const hasSnapshot = kind === 'snapshot' || kind === 'late in the log'
   if (hasSnapshot) snapshotOften(cluster)
-  const [old, follower] = await bootWithData(cluster)
+  const [old, follower, earlier] = await bootWithData(cluster)
+  if (kind === 'second change') {
+    // The members that return are then not those of --peers.
+    if (!(await removeFollower(cluster, earlier))) return
+    cluster.crash('kill', earlier)
+  }
   cluster.isolate(old)
   // The successor's entries then end before the change's index, and reach it only after a snapshot.
   if (kind === 'late in the log') await offer(cluster, old, ...Array.from({ length: 5 }, () => ['SET', 'y', 'old']))
@@ -170,7 +175,7 @@ export const REMOVAL_CHECKS: readonly Check[] = [
       await requireAgreement(cluster, SAME_MEMBERS)
     },
   }),
-  scenario({ name: 'a change that is overwritten is undone', seeds: 4, run: overwriteChange }),
+  scenario({ name: 'a change that is overwritten is undone', seeds: 5, size: [3, 3, 3, 3, 4], run: overwriteChange }),
   scenario({
     name: 'a change that the next leader commits gets no false reply',
     seeds: 1,
@@ -179,16 +184,18 @@ export const REMOVAL_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: 'the members survive restarts, snapshots and their transfer',
-    seeds: 2,
-    size: 4,
+    seeds: 4,
+    size: [4, 4, 5, 5],
     promise: KEEPS_WRITES,
     async run(cluster, seed) {
       const hasSnapshot = seed % 2 === 0
       if (hasSnapshot) snapshotOften(cluster)
-      const [, removed, behind] = await bootWithData(cluster)
+      const [, first, behind, second] = await bootWithData(cluster)
       cluster.crash('kill', behind)
-      if (!(await removeFollower(cluster, removed))) return
-      cluster.crash('kill', removed)
+      for (const removed of cluster.nodes.length === 4 ? [first] : [first, second]) {
+        if (!(await removeFollower(cluster, removed))) return
+        cluster.crash('kill', removed)
+      }
       if (hasSnapshot) await fillLog(cluster)
       await cluster.start(behind)
       await requireAgreement(cluster, SAME_MEMBERS)

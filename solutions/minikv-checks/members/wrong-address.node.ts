@@ -9,7 +9,7 @@ import { ask, commit, startSpare, UNDISTURBED } from '#minikv-checks/members/ope
 
 const CHANGES_NOTHING = 'adding an address at which nothing runs changes nothing'
 /** Nothing listens on this port of any host. */
-const WRONG_PORT = 7402
+const WRONG_PORT = 7409
 /** The attempts meet a leader that is connecting, and one that waits to connect again. */
 const ATTEMPT_GAP_MS = 130
 

@@ -6,6 +6,7 @@ import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 
 const STEPS_DOWN = "a leader without a majority's replies steps down within 2 s"
+const STAYS = 'a leader with replies from a majority stays'
 
 /** The checks of checkpoint 7c.3, the simplest first. */
 export const CHECK_QUORUM_CHECKS: readonly Check[] = [
@@ -60,13 +61,26 @@ export const CHECK_QUORUM_CHECKS: readonly Check[] = [
     },
   }),
   scenario({
+    name: 'a leader stays with more than half of the nodes, but not with half',
+    seeds: 2,
+    size: [4, 1],
+    async run(cluster) {
+      const [leader] = await bootWithData(cluster)
+      const followers = cluster.others(leader)
+      cluster.crash('kill', ...followers.slice(0, 1))
+      await requireLeaderStays(cluster, STAYS, leader, () => cluster.lab.sleep(2_500))
+      cluster.crash('kill', ...followers.slice(1, 2))
+      await requireStepDown(cluster, STEPS_DOWN, leader)
+    },
+  }),
+  scenario({
     name: 'a leader with one working follower of two stays',
     seeds: 2,
     async run(cluster, seed) {
       if (seed % 2 === 0 && cluster.acts()) cluster.network.slowDown(19)
       const [leader, follower] = await bootWithData(cluster)
       cluster.crash(variant(seed, ['kill', 'power failure']), follower)
-      await requireLeaderStays(cluster, 'a leader with replies from a majority stays', leader, async () => {
+      await requireLeaderStays(cluster, STAYS, leader, async () => {
         await cluster.lab.sleep(2_500)
         await serve(cluster, 'SET', 'x', '2')
         await cluster.lab.sleep(2_000)

@@ -4,6 +4,7 @@ import { awaitAim } from '#minikv-checks/cluster/aims.node'
 import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, requireLeaderStays, requireResults, requireStepDown } from '#minikv-checks/cluster/demands.node'
 import { ROUND_MS, type Roles, read, serve } from '#minikv-checks/cluster/moves.node'
+import { list } from '#minikv-checks/cluster/network.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { Transfer } from '#minikv-checks/snapshots/transfer.node'
@@ -101,6 +102,21 @@ async function leadThroughTransfer(cluster: Cluster): Promise<void> {
   await requireStepDown(cluster, 'a transfer does not keep a leader without replies in its role', leader)
 }
 
+/** Two of four nodes consent to each other's campaigns, which they can't win. */
+async function askHalf(cluster: Cluster): Promise<void> {
+  const { lab, monitor, network } = cluster
+  const [leader, first, second] = await bootWithData(cluster)
+  const term = monitor.term(leader)
+  const findAhead = () => [first, second].find((node) => monitor.term(node) > term)
+  cluster.isolate(first)
+  // A design without PreVote may protect its leader in another way.
+  if (await lab.until(() => findAhead() !== undefined, cluster.patienceMs)) return
+  cluster.split([first, second], cluster.others(first, second))
+  if (network.isOpen(leader, second) || !(await lab.until(() => findAhead() !== undefined, cluster.patienceMs))) return
+  const seen = `Only ${list([first, second])} of 4 nodes could reach each other, and yet ${findAhead()} raised its term.`
+  lab.fail('a node raises its term only when a majority would vote for it', seen)
+}
+
 /** The checks of checkpoint 7c.4, the simplest first. */
 export const PRE_VOTE_CHECKS: readonly Check[] = [
   scenario({
@@ -144,6 +160,7 @@ export const PRE_VOTE_CHECKS: readonly Check[] = [
       })
     },
   }),
+  scenario({ name: 'the consent of exactly half of the nodes starts no election', seeds: 1, size: 4, run: askHalf }),
   scenario({
     name: "a node whose term is ahead of the leader's rejoins",
     seeds: 3,

@@ -214,6 +214,16 @@ export const LEADER_READ_CHECKS: readonly Check[] = [
     },
   }),
   scenario({
+    name: 'exactly half of the nodes confirm no GET',
+    seeds: 2,
+    size: [4, 2],
+    async run(cluster) {
+      const [leader] = await bootWithData(cluster)
+      cluster.crash('kill', ...cluster.others(leader).slice(0, cluster.nodes.length / 2))
+      await requireNoResult(cluster, CONFIRMED, leader, ['GET', 'x'])
+    },
+  }),
+  scenario({
     name: 'a new leader answers no GET before it knows what is committed',
     seeds: 4,
     promise: READS_LATEST,

@@ -70,7 +70,13 @@ function untilPowerFails(...lines: readonly string[]): Life {
 }
 
 /** Cuts the power before a write's sync, and leaves a part of what the write appended to each file. */
-export async function tearWrite(lab: Lab, prompt: Prompt, length: number, hasZeros: boolean): Promise<void> {
+export async function tearWrite(
+  lab: Lab,
+  prompt: Prompt,
+  length: number,
+  hasZeros: boolean,
+  valueBytes = 80,
+): Promise<void> {
   const before = readFiles(lab)
   let written = before
   const stop = beforeDiskCalls(lab, (call) => {
@@ -80,7 +86,7 @@ export async function tearWrite(lab: Lab, prompt: Prompt, length: number, hasZer
     crash(lab, 'total loss')
     lab.world.recording.length = events + 1 // the loss is described below
   })
-  await prompt.send(['SET', 'b', 'x'.repeat(80)])
+  await prompt.send(['SET', 'b', 'x'.repeat(valueBytes)])
   stop()
   if (lab.program().isRunning) return crash(lab, 'total loss')
   for (const [path, old] of readFiles(lab)) {
@@ -111,6 +117,17 @@ export const POWER_FAILURE_CHECKS: readonly Check[] = [
       const prompt = await Prompt.start(lab)
       await prompt.send(['SET', 'a', '1'])
       await tearWrite(lab, prompt, length, hasZeros)
+      await runLives(lab, [untilPowerFails('GET b', 'INCR a')])
+    },
+  }),
+  simulated({
+    name: 'a torn write of a long value is dropped too',
+    seeds: 2,
+    isExhaustive: true,
+    run: async (lab) => {
+      const prompt = await Prompt.start(lab)
+      await prompt.send(['SET', 'a', '1'])
+      await tearWrite(lab, prompt, 70_000, lab.sim.seed % 2 === 0, 150_000)
       await runLives(lab, [untilPowerFails('GET b', 'INCR a')])
     },
   }),

@@ -1,7 +1,7 @@
 /** Step 3a: Redis' protocol, for many clients at once. */
 import { sublists } from '#message-passing/simulation/explore'
 import { type Check, inCheckpoints, simulated } from '#minikv-checks/harness/check'
-import type { Lab } from '#minikv-checks/harness/lab.node'
+import { type Lab, START_MS_MAX } from '#minikv-checks/harness/lab.node'
 import { DIR, PORT } from '#minikv-checks/harness/program.node'
 import {
   bulkOf,
@@ -105,6 +105,14 @@ async function requireAddress(lab: Lab, flags: readonly string[], wanted: string
   }
 }
 
+async function requirePort(lab: Lab, port: number): Promise<void> {
+  const program = lab.program()
+  await program.start(['--port', String(port), '--dir', DIR])
+  if (await lab.until(() => lab.world.tcp.isListening(program.name, port), START_MS_MAX)) return
+  const seen = `It was started with --port ${port}, and was not listening there ${START_MS_MAX / 1_000} s later.`
+  lab.fail('with --port P, the server listens on that port', seen)
+}
+
 /** Concurrent clients, until the power fails right after one of their replies. */
 interface Round {
   readonly clients: readonly (readonly Command[])[]
@@ -147,6 +155,11 @@ export const PROTOCOL_CHECKS: readonly Check[] = inCheckpoints(
         await requireAddress(lab, [], '127.0.0.1')
         await requireAddress(lab, ['--host', '127.0.0.2'], '127.0.0.2')
       },
+    }),
+    simulated({
+      name: 'the server listens on whichever port it is given',
+      isExhaustive: true,
+      run: (lab) => requirePort(lab, 16_379),
     }),
   ],
   [

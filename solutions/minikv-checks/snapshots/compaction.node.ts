@@ -125,6 +125,29 @@ export const COMPACTION_CHECKS: readonly Check[] = [
     },
   }),
   simulated({
+    name: 'a snapshot keeps over a thousand keys, and a value of 1,000,000 bytes',
+    isExhaustive: true,
+    async run(lab) {
+      const [expected, logBytes] = [new Expectations(), 500_000]
+      const writes = Array.from({ length: 1_100 }, (_, index) => ['SET', `key-${index}`, `${index}`])
+      writes.push(['SET', 'large', noise('large', 1_000_000)])
+      const sendAll = async (list: readonly Command[]) => {
+        const client = lab.connect(undefined, { isQuiet: true, isUnrecorded: true, timeoutMs: 60_000 })
+        for (const [index, reply] of (await client.pipeline(list)).entries())
+          lab.expect(SURVIVES, list[index] ?? [], reply, expected.next(list[index] ?? []))
+      }
+      await startWith(lab, logBytes)
+      const aim = aimAtSnapshot(lab, lab.program().name, 1, () => {}, { isQuiet: true })
+      lab.note('1,100 keys get small values, and the key large gets 1,000,000 bytes')
+      await sendAll(writes)
+      await fill(lab, 2, 100, expected)
+      aim.stop()
+      lab.aimsAt('a snapshot follows the writes', aim.hasStruck)
+      await restart(lab, logBytes)
+      await sendAll(writes.map(([, key = '']) => ['GET', key]))
+    },
+  }),
+  simulated({
     name: 'the write that fills the log is applied exactly once',
     isExhaustive: true,
     async run(lab) {

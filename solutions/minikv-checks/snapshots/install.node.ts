@@ -3,6 +3,7 @@ import { awaitAim, lastIndexAt, logStartAt, needsSnapshot } from '#minikv-checks
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { audit, offer, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
+import { countUp, TEN } from '#minikv-checks/cluster/two-digits.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { LESSONS } from '#minikv-checks/harness/lessons'
 import { isSuccess, showReply } from '#minikv-checks/harness/reply'
@@ -220,6 +221,28 @@ async function installEmpty(cluster: Cluster): Promise<void> {
   await cluster.within(4 * ROUND_MS, cluster.send(follower, 'GET', 'gone'))
 }
 
+/** The snapshot has a value that is larger than most designs' pieces. Its index has two digits, and the follower's has one. */
+async function installLargeValue(cluster: Cluster): Promise<void> {
+  const { lab } = cluster
+  const [, follower] = await bootWith(cluster)
+  await countUp(cluster, 3)
+  await lab.sleep(ROUND_MS)
+  cluster.crash('kill', follower)
+  await countUp(cluster, TEN - 3)
+  await serve(cluster, 'SET', 'large', noise('large', 1_000_000))
+  const index = lastIndexAt(cluster, await cluster.leader())
+  await serve(cluster, 'SET', 'seat', 'Ada')
+  await lab.sleep(2 * ROUND_MS)
+  await fill(cluster, 1, 1_000_000) // a snapshot may begin before the write that causes it is applied
+  await lab.sleep(2 * ROUND_MS)
+  // Our log starts at the snapshot before the newest.
+  lab.aimsAt("the leader's snapshot has the large value", logStartAt(cluster, await cluster.leader()) >= index - 1)
+  await cluster.start(follower)
+  const leader = await requireCaughtUp(cluster, follower)
+  cluster.isolate(leader) // only the follower has the last write, so it leads next
+  await read(cluster, 'large', 'seat', 'n')
+}
+
 /** The checks of checkpoint 7b.1, the simplest first. */
 export const INSTALL_CHECKS: readonly Check[] = [
   scenario({
@@ -275,6 +298,12 @@ export const INSTALL_CHECKS: readonly Check[] = [
   }),
   scenario({ name: 'a follower that lacks one deleted entry catches up, twice', seeds: 1, run: missOneEntry }),
   scenario({ name: 'a follower catches up from a snapshot of an empty store', seeds: 1, run: installEmpty }),
+  scenario({
+    name: 'a follower catches up from a snapshot with a value of 1,000,000 bytes',
+    seeds: 1,
+    promise: DURABLE,
+    run: installLargeValue,
+  }),
   scenario({
     name: 'a crash or a disk error while installing a snapshot loses nothing',
     seeds: 8,

@@ -9,8 +9,85 @@ export interface RareMistake {
   readonly edit: Edit
 }
 
+/** Each of these compares numbers as text, which shows only when one of them has two digits. */
+const TEXT_ORDER_MISTAKES: readonly RareMistake[] = [
+  {
+    checkpoint: '5a.5',
+    file: 'election.ts',
+    clause: 'dropsOlder',
+    edit: ['term <= node.state.term', 'String(term) <= String(node.state.term)'],
+  },
+  {
+    checkpoint: '5b.7',
+    file: 'election.ts',
+    clause: 'recentLog',
+    edit: ['a.lastTerm < b.lastTerm', 'String(a.lastTerm) < String(b.lastTerm)'],
+  },
+  {
+    checkpoint: '5b.3',
+    file: 'indexes.ts',
+    clause: 'highest',
+    edit: ['index > follower.matchIndex', 'String(index) > String(follower.matchIndex)'],
+  },
+  {
+    checkpoint: '5b.4',
+    file: 'indexes.ts',
+    clause: 'goesBack',
+    edit: ['index < follower.nextIndex', 'String(index) < String(follower.nextIndex)'],
+  },
+  {
+    checkpoint: '5b.6',
+    file: 'follower.ts',
+    clause: 'commitsProven',
+    edit: ['at < append.commitIndex', 'String(at) < String(append.commitIndex)'],
+  },
+  {
+    checkpoint: '5b.8',
+    file: 'commit.ts',
+    clause: 'ownTerm',
+    edit: ['log.termAt(n) === log.term', 'String(log.termAt(n)) >= String(log.term)'],
+  },
+  {
+    checkpoint: '7b.1',
+    file: 'snapshot-receiver.ts',
+    clause: 'installs',
+    edit: ['index > log.commitIndex', 'String(index) > String(log.commitIndex)'],
+  },
+  {
+    checkpoint: '7b.2',
+    file: 'snapshot-receiver.ts',
+    clause: 'counts',
+    edit: ['offset <= commands.length', 'String(offset) <= String(commands.length)'],
+  },
+  {
+    checkpoint: '7c.1',
+    file: 'read-queue.ts',
+    clause: 'knowsCommits',
+    edit: ['log.termAt(log.commitIndex) < log.term', 'String(log.termAt(log.commitIndex)) < String(log.term)'],
+  },
+  {
+    checkpoint: '7d.3',
+    file: 'member-rules.ts',
+    clause: 'tracks',
+    edit: ['entry.index < index', 'String(entry.index) < String(index)'],
+  },
+  {
+    checkpoint: '7d.4',
+    file: 'member-rules.ts',
+    clause: 'nothingElse',
+    edit: ['membershipIndex <= log.commitIndex', 'String(membershipIndex) <= String(log.commitIndex)'],
+  },
+]
+
 /** Only a direct check's large case finds each of these. */
 export const SIZE_MISTAKES: readonly RareMistake[] = [
+  ...TEXT_ORDER_MISTAKES,
+  {
+    checkpoint: '7d.7',
+    file: 'member-rules.ts',
+    clause: 'seesThrough',
+    edit: ['!committed.removed.includes(id)', 'committed.removed.at(-1) !== id'],
+  },
   { checkpoint: '1b.1', file: 'channel.ts', clause: 'takesAll', edit: ['splice(0, this.capacity)', 'splice(0, 100)'] },
   {
     checkpoint: '2a.1',
