@@ -76,7 +76,7 @@ export class ReaderFile {
     return { ...this.read(), ...(warning !== undefined && { warning }) }
   }
 
-  /** Returns the automatic versions, and the backups that `keep`, `npm run reset` and `npm run update` have made. */
+  /** Returns the versions, and the backups that `keep`, `npm run reset` and `npm run update` have made. */
   earlier(): readonly EarlierVersion[] {
     const folder = dirname(this.#path())
     const backups = readdirSync(folder, { withFileTypes: true })

@@ -11,10 +11,12 @@ const stub = { path, text: 'stub', parts: [] }
 
 let live: Live
 let checked: string[]
+let kept: string[]
 let ended = () => {}
 
 beforeEach(() => {
   checked = []
+  kept = []
   const state = { value: initialLiveState }
   const note: Live['note'] = (change) => {
     state.value = { ...state.value, ...change }
@@ -28,7 +30,8 @@ async function open(text: string, saveState: SaveState = { kind: 'saved' }): Pro
   const ending = new Promise<void>((resolve) => {
     ended = resolve
   })
-  const settled = pageChecks(live, '1.1', [stub], async (exercise, texts) => {
+  const files = { keepPassed: async (_path: string, passed: string) => void kept.push(passed) }
+  const settled = pageChecks(live, files, '1.1', [stub], async (exercise, texts) => {
     checked.push(texts.get(path) ?? '')
     const state = texts.get(path) === 'right' ? 'passed' : 'failed'
     return { exercise, state, checks: [{ name: 'a rule', state }], tested: [path], printed: [], durationMs: 1 }
@@ -47,6 +50,15 @@ test.each(['right', 'wrong'])('a text that is %s is not checked again at the nex
   await open(text)
   await open(text)
   expect(checked).toEqual([text])
+})
+
+test('only a text that passes is kept as an earlier version, also if its pass is from an earlier visit', async () => {
+  await open('wrong')
+  await open('wrong')
+  await open('right')
+  expect(kept.splice(0)).toEqual(['right'])
+  await open('right')
+  expect(kept).toEqual(['right'])
 })
 
 test('an untouched stub is not checked', async () => {

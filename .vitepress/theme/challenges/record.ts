@@ -2,6 +2,7 @@
 import { withVerdicts } from '../../../chapters/commands/progress/level-progress.ts'
 import type { ChallengeSummary } from '../../challenges.ts'
 import { progressAddress, type RecordedRun } from '../../dev-server/file-address.ts'
+import { BrowserFiles } from '../editor/browser-files.ts'
 import { fingerprintOf } from '../editor/fingerprint.ts'
 import type { Live } from '../live.ts'
 
@@ -9,7 +10,7 @@ import type { Live } from '../live.ts'
 export async function recordVerdicts(
   live: Live,
   { name, levels }: ChallengeSummary,
-  { text, verdicts, isStarter }: RecordedRun & { readonly isStarter: boolean },
+  { path, text, verdicts, isStarter }: RecordedRun & { readonly path: string; readonly isStarter: boolean },
 ): Promise<string> {
   if (import.meta.hot) {
     return fetch(progressAddress + name, { method: 'POST', body: JSON.stringify({ text, verdicts }) }).then(
@@ -20,5 +21,6 @@ export async function recordVerdicts(
   const { [name]: before, ...others } = live.state.value.progress
   const outcome = withVerdicts(before, fingerprintOf([text]), levels.length, verdicts)
   live.note({ progress: isStarter ? others : { ...others, [name]: outcome } })
+  if (outcome.state === 'passed') await new BrowserFiles(import.meta.env.BASE_URL, () => '').keepPassed(path, text)
   return ''
 }

@@ -32,10 +32,10 @@ const files = import.meta.hot ? diskFiles : new BrowserFiles(site.value.base, st
 let settled: (drafts: readonly Draft[]) => void = () => {}
 
 onMounted(async () => {
-  const files = (await stubs[exercise]?.())?.default ?? []
-  if (check !== undefined) settled = (drafts) => check(drafts, files[0]?.text ?? '')
-  else if (!live.served) settled = pageChecks(live, exercise, files)
-  found.value = files
+  const loaded = (await stubs[exercise]?.())?.default ?? []
+  if (check !== undefined) settled = (drafts) => check(drafts, loaded[0]?.text ?? '')
+  else if (files instanceof BrowserFiles) settled = pageChecks(live, files, exercise, loaded)
+  found.value = loaded
 })
 </script>
 

@@ -3,7 +3,7 @@
  * is one transaction that compares versions, so two tabs cannot silently overwrite each other.
  */
 import type { FileState, ReaderFiles } from './files.ts'
-import { type AutomaticVersion, planHistoryUpdate } from './version-history.ts'
+import { type AutomaticVersion, planHistoryUpdate, planPassedVersion } from './version-history.ts'
 
 export interface NamedText {
   /** Relative to the book's root: `'chapters/01-message-passing/channel.ts'`. */
@@ -27,6 +27,8 @@ const UNWRITTEN = 'none'
 
 /** The key of an automatic version is the file's path, this infix, and the version's time. */
 const AUTOMATIC = '.mine-backup-auto-'
+/** The infix for a text that passed its checks. */
+const PASSED = '.mine-backup-passed-'
 
 export class BrowserFiles implements ReaderFiles {
   readonly saved = 'Saved in this browser'
@@ -63,7 +65,7 @@ export class BrowserFiles implements ReaderFiles {
   }
 
   async keep(path: string, text: string): Promise<string> {
-    const kept = (await this.earlier(path)).filter((each) => !each.path.includes(AUTOMATIC))
+    const kept = (await this.earlier(path)).filter(isNamedFile)
     const same = kept.find((each) => each.text === text)
     const names = new Set(kept.map((each) => each.path))
     let name = same?.path ?? `${path}.mine-backup`
@@ -71,6 +73,18 @@ export class BrowserFiles implements ReaderFiles {
     const entry: Entry = { path: name, text, version: 1, keptMs: Date.now() }
     await this.#perform('readwrite', (store) => store.put(entry))
     return name
+  }
+
+  /** Stores a text that passed its checks. It never rejects, because every save reports a failure of the storage. */
+  async keepPassed(path: string, text: string): Promise<void> {
+    await this.#perform('readwrite', (store) => {
+      const reading: IDBRequest<AutomaticVersion[]> = store.getAll(keysWithPrefix(path + PASSED))
+      reading.onsuccess = () => {
+        for (const version of planPassedVersion(reading.result, text, Date.now()))
+          store.put({ ...version, path: `${path}${PASSED}${version.keptMs}`, version: 1 } satisfies Entry)
+      }
+      return reading
+    }).catch(() => {})
   }
 
   earlier(path: string): Promise<readonly StoredVersion[]> {
@@ -89,10 +103,10 @@ export class BrowserFiles implements ReaderFiles {
     return () => channel.close()
   }
 
-  /** Returns the reader's files and the texts stored by `keep`, without the automatic versions. */
+  /** Returns the reader's files and the texts stored by `keep`, without the other versions. */
   async all(): Promise<readonly NamedText[]> {
     const entries: readonly NamedText[] = await this.#perform('readonly', (store) => store.getAll())
-    return entries.filter(({ path }) => !path.includes(AUTOMATIC))
+    return entries.filter(isNamedFile)
   }
 
   #stateOf(path: string, entry: Entry | undefined): FileState {
@@ -125,6 +139,10 @@ function recordVersions(store: IDBObjectStore, path: string, texts: readonly str
     for (const version of add) store.put({ ...version, path: keyOf(version), version: 1 } satisfies Entry)
     for (const version of remove) store.delete(keyOf(version))
   }
+}
+
+function isNamedFile({ path }: NamedText): boolean {
+  return !path.includes(AUTOMATIC) && !path.includes(PASSED)
 }
 
 function keysWithPrefix(prefix: string): IDBKeyRange {

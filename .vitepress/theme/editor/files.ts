@@ -18,7 +18,7 @@ export interface ReaderFiles {
   keep(path: string, text: string): Promise<string>
   /** Called with a backup's name if an editor has closed with a text that it could back up, but not save. */
   onBackedUp?(backup: string, text: string): void
-  /** Returns the file's automatic versions and the texts stored by `keep`, in no particular order. */
+  /** Returns the file's automatic versions, its texts that passed and those stored by `keep`, in no particular order. */
   earlier(path: string): Promise<readonly EarlierVersion[]>
   /** Deletes the earlier versions with this text. Only browser storage offers this; on disk they are ordinary files. */
   forget?(path: string, text: string): Promise<void>

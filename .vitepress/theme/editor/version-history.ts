@@ -2,6 +2,8 @@
  * Decides which saved texts stay available as earlier versions. The dev server and the browser's storage share this
  * policy. The editor saves after every pause in typing, so consecutive small edits are merged into one version, but
  * a text is never merged into a successor that lacks a significant part of it.
+ *
+ * Texts that passed their checks are stored apart from this history, so neither a merge nor its limit drops them.
  */
 import type { EarlierVersion } from '../../dev-server/file-address.ts'
 import { diffTexts } from './text-change.ts'
@@ -45,6 +47,16 @@ export function planHistoryUpdate(
     add: kept.filter((version) => !history.includes(version)),
     remove: history.filter((version) => !kept.includes(version)),
   }
+}
+
+/** Returns the version to add for a text that has passed its checks, or none if `passed` has that text. */
+export function planPassedVersion(
+  passed: readonly AutomaticVersion[],
+  text: string,
+  nowMs: number,
+): readonly AutomaticVersion[] {
+  if (text === '' || passed.some((version) => version.text === text)) return []
+  return [{ text, keptMs: Math.max(nowMs, ...passed.map(({ keptMs }) => keptMs + 1)) }]
 }
 
 /** An upper bound on the number of characters of `before` that are missing from `after`. */

@@ -5,14 +5,19 @@ import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { summarizeChallenges } from '../../../.vitepress/challenges.ts'
 import { progressMiddleware } from '../../../.vitepress/dev-server/challenge-progress.ts'
+import { VersionFolder } from '../../../.vitepress/dev-server/version-folder.ts'
 import { type Progress, readProgress } from '../../../chapters/commands/progress/progress.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 
 const run = JSON.stringify({ text: 'mine', verdicts: [1, 99].map((level) => ({ level, isPassed: true })) })
 
 /** Posts to a new server, and returns the status and the progress afterwards. */
-async function post(name: string, body: string, origin?: string): Promise<readonly [number, Progress]> {
-  const root = temporaryFolder('progress')
+async function post(
+  name: string,
+  body: string,
+  origin?: string,
+  root = temporaryFolder('progress'),
+): Promise<readonly [number, Progress]> {
   const handle = progressMiddleware(root, summarizeChallenges())
   const server = createServer((request, response) => handle(request, response, () => response.writeHead(418).end()))
   await once(server.listen(0, '127.0.0.1'), 'listening')
@@ -25,6 +30,14 @@ async function post(name: string, body: string, origin?: string): Promise<readon
 
 test('the verdicts on the levels that exist are recorded', async () => {
   expect(await post('echo', run)).toMatchObject([200, { echo: { state: 'failed', passed: 1, levels: [1] } }])
+})
+
+test('a text that passes all levels is kept as an earlier version', async () => {
+  const root = temporaryFolder('progress')
+  const verdicts = Array.from({ length: 20 }, (_, index) => ({ level: index + 1, isPassed: true }))
+  await post('echo', run, undefined, root)
+  await post('echo', JSON.stringify({ text: 'solved', verdicts }), undefined, root)
+  expect(new VersionFolder(root, 'chapters/challenges/echo.ts').list()).toMatchObject([{ text: 'solved' }])
 })
 
 test.each([
