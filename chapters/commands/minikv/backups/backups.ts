@@ -12,7 +12,7 @@ import { MINE, programPaths } from '../folder.ts'
 import { POSITION } from '../progress/position.ts'
 import { stateOfFolder } from '../progress/state.ts'
 import { copyKeepingLinks, dataFoldersIn, SAVED_DATA } from './data-folders.ts'
-import { NO_WORK, type OwnWork, ownWorkIn } from './own-work.ts'
+import { isAllOurs, NO_WORK, type OwnWork, ownWorkIn } from './own-work.ts'
 
 const PARENT = dirname(MINE)
 const PREFIX = `${basename(MINE)}.mine-backup`
@@ -30,6 +30,8 @@ export interface Backup extends OwnWork {
   readonly savedAtMs: number
   /** Whether it has the data of `minikv run` or `minikv cluster`. */
   readonly hasData: boolean
+  /** Whether it provably has nothing that the reader wrote, apart from its data. */
+  readonly isAllOurs: boolean
   /** Why it can't be resumed. */
   readonly problem?: string
 }
@@ -134,10 +136,19 @@ function describeBackup(root: string, name: string): Backup {
     const state = stateOfFolder(root, manifest?.progress ?? {}, folderOfBackup(name))
     if (state.kind === 'damaged') throw state.error
     const checkpoint = (manifest ?? state.position) && state.checkpoint.id
-    return { name, checkpoint, savedAtMs: manifest?.savedAtMs ?? modifiedMs, hasData, ...ownWorkIn(root, state) }
+    const work = ownWorkIn(root, state)
+    const contents = { ...work, hasData, isAllOurs: !work.hasOwnCode && isAllOurs(root, state, namesIn(folder)) }
+    return { name, checkpoint, savedAtMs: manifest?.savedAtMs ?? modifiedMs, ...contents }
   } catch (error) {
-    return { name, checkpoint: undefined, savedAtMs: modifiedMs, hasData, ...NO_WORK, problem: Object(error).message }
+    const contents = { ...NO_WORK, hasData, isAllOurs: false }
+    return { name, checkpoint: undefined, savedAtMs: modifiedMs, ...contents, problem: Object(error).message }
   }
+}
+
+/** Returns the names at the top of a backup, without those of the book's own records. */
+function namesIn(folder: string): readonly string[] {
+  const records = [MANIFEST, SAVED_DATA, basename(POSITION)]
+  return fs.readdirSync(folder).filter((name) => !records.includes(name))
 }
 
 function readManifest(folder: string): Manifest | undefined {

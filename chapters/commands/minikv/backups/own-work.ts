@@ -32,3 +32,15 @@ export function ownWorkIn(root: string, state: ReaderState): OwnWork {
   const hasOwnFile = (id: string) => tasksOf(id).length === 0 || tasksOf(id).some(({ file }) => own.has(file))
   return { hasOwnCode: true, written: credited.filter(hasOwnFile) }
 }
+
+/**
+ * Whether a program provably has nothing of the reader's, not even a comment. `names` are the entries of its folder.
+ * Any that isn't a source file, such as a test or the backup that `solve` makes, may be theirs.
+ */
+export function isAllOurs(root: string, { sources, position }: ReaderState, names: readonly string[]): boolean {
+  const isOurs = ([file, text]: readonly [string, string]) =>
+    position?.given[file] === fingerprint(text) || isOurCode(root, file, text, (one, other) => one === other)
+  return (
+    names.every((name) => sources.has(name)) && [...sources, ...Object.entries(position?.atStart ?? {})].every(isOurs)
+  )
+}
