@@ -10,6 +10,7 @@ import { gateRuns } from '../harness/exhaustive.ts'
 import { notOnWindows } from '../harness/windows.ts'
 import { violations } from './axe.ts'
 import { peers, startNodes } from './dashboard-nodes.ts'
+import { slowDoubleClick } from './double-click.ts'
 import { inBrowser } from './in-browser.ts'
 
 const dashboard = inBrowser(() => startNodes(['a', 'c'], new Map(peers)))
@@ -74,6 +75,17 @@ test('a node can be disconnected and reconnected by keyboard', async () => {
   )
   await page.keyboard.press('Enter')
   await card.getByText('leader', { exact: true }).waitFor()
+})
+
+test('a double click is one action, although its first click changes the button', async () => {
+  const { page, requests } = await dashboard.open()
+  await page.goto(dashboard.site.address)
+  const reconnect = page.getByRole('button', { name: 'Reconnect' })
+  await slowDoubleClick(page.getByRole('button', { name: 'Cut off', exact: true }), () => reconnect.waitFor())
+  await page.waitForResponse('**/dashboard/cluster')
+  expect(requests.filter((url) => url.endsWith('/playground'))).toHaveLength(1)
+  await reconnect.click()
+  await reconnect.waitFor({ state: 'detached' })
 })
 
 test('an unresponsive node is marked as such, and can’t be made the leader', { tags: 'exhaustive' }, async () => {

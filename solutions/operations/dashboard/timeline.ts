@@ -59,7 +59,7 @@ export class Timeline {
   record(atMs: number, nodes: readonly NodeObservation[]): void {
     this.#polledAtMs = atMs
     this.#samples = this.#samples.filter((moment) => moment.atMs <= atMs)
-    this.#addEvents(nodes.flatMap(({ report }) => report?.events ?? []))
+    this.#addEvents(nodes.flatMap(eventsOf))
     this.#addEvents(nodes.flatMap((node) => this.#stateChangeEvents(node, atMs)))
     if (atMs - (this.#samples.at(-1)?.atMs ?? 0) < SAMPLE_MS) return
     const counted = nodes.flatMap((node) => this.#countsSinceLastSample(node, atMs) ?? [])
@@ -114,6 +114,14 @@ export class Timeline {
     const isSame = this.#previous.get(id)?.report.pid === report.pid
     return [{ atMs, text: isSame ? `${id} is responding again` : `${id} restarted` }]
   }
+}
+
+/**
+ * Returns a node's events. A node logs the leader whenever it learns of one, also after a restart or a partition. Only
+ * the leader's own report therefore marks an election.
+ */
+function eventsOf({ id, report }: NodeObservation): readonly Event[] {
+  return (report?.events ?? []).filter(({ text }) => (/(\S+) leads term \d+$/.exec(text)?.[1] ?? id) === id)
 }
 
 /** The event text for an unresponsive node, by the state of its process. */

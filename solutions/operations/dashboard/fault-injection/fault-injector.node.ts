@@ -16,10 +16,18 @@ export const FULL_MS = 5_000
 /** A file in the data directory that holds the time until which the disk is full, in Unix milliseconds. */
 const FULL_UNTIL = 'full-until'
 
+/**
+ * A file in the data directory that lists the nodes to which the links are cut. Both ends hold a cut, so a node that
+ * forgot it at a restart would heal the link only until the other end next opens the connection.
+ */
+const CUT_LINKS = 'cut-links'
+const CUT_LINKS_VERSION = 1
+
 export class FaultInjector implements Devices {
   readonly network: PartitionableTransport
   readonly folders: FillableFolders
   readonly #path: string
+  readonly #cutsPath: string
   readonly #members: ReadonlyMap<ServerId, Address>
   #timer: NodeJS.Timeout | undefined
   /** Other sets of folders on the same simulated disk. */
@@ -31,6 +39,8 @@ export class FaultInjector implements Devices {
     this.#members = members
     this.#path = join(path, FULL_UNTIL)
     this.network = new PartitionableTransport(transport)
+    this.#cutsPath = join(path, CUT_LINKS)
+    for (const to of readCuts(this.#cutsPath)) this.#setLink(to, true)
     this.folders = new FillableFolders(new NodeFolders(path))
     const leftMs = readDeadlineMs(this.#path) - Date.now()
     if (leftMs > 0) this.#fill(0, Math.min(leftMs, FULL_MS))
@@ -47,6 +57,13 @@ export class FaultInjector implements Devices {
    * connections, and only one of the two nodes opens the connection between them.
    */
   cutLink(to: ServerId, isCut: boolean): void {
+    this.#setLink(to, isCut)
+    const { cutFrom } = this
+    if (cutFrom.length === 0) rmSync(this.#cutsPath, { force: true })
+    else writeFileSync(this.#cutsPath, JSON.stringify({ version: CUT_LINKS_VERSION, cutFrom }))
+  }
+
+  #setLink(to: ServerId, isCut: boolean): void {
     const address = this.#members.get(to)
     if (address !== undefined) this.network.cutLink(address, isCut) // otherwise the other node opens the connection
   }
@@ -79,6 +96,15 @@ export class FaultInjector implements Devices {
   #setFreeBytes(room: number): void {
     this.#freeBytes = room
     for (const folders of [this.folders, ...this.#others]) folders.room = room
+  }
+}
+
+function readCuts(path: string): readonly ServerId[] {
+  try {
+    const { version, cutFrom } = JSON.parse(readFileSync(path, 'utf8'))
+    return version === CUT_LINKS_VERSION ? [...cutFrom] : []
+  } catch {
+    return [] // no link is cut
   }
 }
 

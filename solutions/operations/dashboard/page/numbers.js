@@ -26,28 +26,49 @@ export function roundAbove(value) {
   return [1, 2, 5, 10].map((factor) => factor * power).find((round) => round >= value)
 }
 
-/** Identical events within this time are duplicates: several nodes report a new leader, for example. */
+/** Several nodes may report one event within this time: both ends of a link report its cut, for example. */
 const SAME_MS = 10_000
+
+const ELECTION = / leads term /
+
+/** Events that match the same pattern with the same subject replace each other, as a cut and its repair do. */
+const STATE_CHANGES = [
+  /^(\S+ – \S+) was (?:cut|restored)$/,
+  /^(\S+) (?:is not responding|is responding again|is paused|has exited|restarted)$/,
+]
+
+/** Only the node itself reports these, so each one is a separate action. */
+const OWN_ACTION = /^\S+ (?:was cut off|was reconnected|has a full disk .*)$/
 
 /** Returns up to `countMax` events without duplicates, newest first. */
 export function mergedEvents(all, countMax) {
   const shown = []
-  const lastMs = new Map()
+  const lastByTopic = new Map()
   for (const event of all.flat().sort((one, other) => one.atMs - other.atMs)) {
-    if (event.atMs - (lastMs.get(event.text) ?? -Infinity) <= SAME_MS) continue
-    lastMs.set(event.text, event.atMs)
+    const topic = topicOf(event.text)
+    const last = lastByTopic.get(topic)
+    if (last?.text === event.text && isDuplicate(event, last)) continue
+    lastByTopic.set(topic, event)
     shown.push(event)
   }
   return shown.reverse().slice(0, countMax)
+}
+
+function topicOf(text) {
+  const kind = STATE_CHANGES.findIndex((pattern) => pattern.test(text))
+  return kind === -1 ? text : `${kind} ${STATE_CHANGES[kind].exec(text)[1]}`
+}
+
+/** `last` has the same text. A term has only one election, however late a node reports it. */
+function isDuplicate({ atMs, text }, last) {
+  return ELECTION.test(text) || (!OWN_ACTION.test(text) && atMs - last.atMs <= SAME_MS)
 }
 
 /**
  * Returns the first report of each term's election. A rejoining node reports the leader too, but that is no election.
  */
 export function electionsIn(all) {
-  const byText = new Map()
-  for (const event of all.flat().sort((one, other) => one.atMs - other.atMs)) {
-    if (/ leads term /.test(event.text) && !byText.has(event.text)) byText.set(event.text, event)
-  }
-  return [...byText.values()]
+  return mergedEvents(all, Infinity)
+    .filter(({ text }) => ELECTION.test(text))
+    .reverse()
 }

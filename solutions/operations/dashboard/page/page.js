@@ -209,6 +209,14 @@ async function loadModules() {
   if (response.ok) showModules(byId('modules'), await response.json())
 }
 
+// A double click is one action. Its first click may put another button under the pointer, or turn Pause into Resume.
+addEventListener(
+  'click',
+  (event) => {
+    if (event.detail > 1 && event.target.closest('button, .lines')) event.stopPropagation()
+  },
+  { capture: true },
+)
 addEventListener('pagehide', () => loadPanel.save())
 // Every link leads to a node's dashboard, so pass the load's state along.
 for (const name of ['click', 'auxclick', 'contextmenu']) {

@@ -1,7 +1,6 @@
 /** The data that the dashboard receives, and what it derives from that data. */
 
 import { spawn } from 'node:child_process'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
@@ -25,6 +24,7 @@ import { ReplicationLag } from '#operations/dashboard/replication-lag'
 import type { Report } from '#operations/dashboard/report'
 import { dashboardRoutes } from '#operations/dashboard/routes.node'
 import { Timeline } from '#operations/dashboard/timeline'
+import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../../harness/windows.ts'
 import { HeldService } from '../../redis/redis-client.ts'
 
@@ -78,7 +78,7 @@ test('the metrics wrapper passes on a read’s staleness limit and age', () => {
 })
 
 test('simultaneous reports from several nodes merge into one event, and a later repeat is a new event', () => {
-  const event = (atMs: number, text = 'a leads term 2') => ({ atMs, text })
+  const event = (atMs: number, text = 'a restarted') => ({ atMs, text })
   const merged = numbers.mergedEvents(
     [
       [event(0), event(30_000)],
@@ -90,6 +90,28 @@ test('simultaneous reports from several nodes merge into one event, and a later 
   expect(numbers.mergedEvents([merged], 1)).toEqual([event(30_000)])
 })
 
+test.each([
+  [['c was cut off', 'c was reconnected', 'c was cut off'], 1],
+  [['c has a full disk for five seconds', 'c has a full disk for five seconds'], 1],
+  [['a – b was cut', 'a – b was restored', 'a – b was cut'], 2],
+  [['c has exited', 'c restarted', 'c has exited', 'c restarted'], 2],
+])('the events %j are each listed once, if %i of the nodes report them a second apart', (texts, reporterCount) => {
+  const reports = Array.from({ length: reporterCount }, (_, delayMs) =>
+    texts.map((text, index) => ({ atMs: index * 1_000 + delayMs, text })),
+  )
+  expect(numbers.mergedEvents(reports, 12).reverse()).toEqual(reports[0])
+})
+
+test('a cut link stays cut when its node restarts, until it is restored', () => {
+  const folder = temporaryFolder('faults')
+  const address = { host: '127.0.0.1', port: 1 }
+  const restart = () => new FaultInjector(folder, new TcpTransport(), new Map([['a', address]]))
+  restart().cutLink('a', true)
+  expect(restart().network.isLinkCut(address)).toBe(true)
+  restart().cutLink('a', false)
+  expect(restart().cutFrom).toEqual([])
+})
+
 test('a restarted node that reports the known leader does not count as an election', () => {
   const event = (atMs: number, text = 'a leads term 2') => ({ atMs, text })
   const reported = [
@@ -98,6 +120,7 @@ test('a restarted node that reports the known leader does not count as an electi
     [event(0), event(100, 'b was killed')],
   ]
   expect(numbers.electionsIn(reported)).toEqual([event(0), event(70_000, 'b leads term 3')])
+  expect(numbers.mergedEvents(reported, 12)).not.toContainEqual(event(60_000))
 })
 
 describe('a node’s timeline', () => {
@@ -154,6 +177,13 @@ describe('a node’s timeline', () => {
       { atMs: 1_000, writes: 0 },
       { atMs: 2_000, writes: 20 },
     ])
+  })
+
+  test('records an election only from the report of its winner', () => {
+    const texts = ['a leads term 1', 'b leads term 2', 'shard 1 on b leads term 2', 'shard 2 on a leads term 3']
+    const recent = new Timeline()
+    recent.record(1_000, [seen({ events: texts.map((text) => ({ atMs: 500, text })) })])
+    expect(recent.events.map(({ text }) => text)).toEqual(['a leads term 1', 'shard 2 on a leads term 3'])
   })
 
   test('records that a node exited and restarted, but not that it has yet to start', () => {
@@ -236,7 +266,11 @@ describe('a node’s dashboard', () => {
       ]),
       handOver: async (to: string) => void handedOver.push(to),
       listKeys: (({ target }, respond) => respond(json({ target }))) satisfies Handler,
-      playground: new FaultInjector(tmpdir(), new TcpTransport(), new Map([['a', { host: '127.0.0.1', port: 1 }]])),
+      playground: new FaultInjector(
+        temporaryFolder('faults'),
+        new TcpTransport(),
+        new Map([['a', { host: '127.0.0.1', port: 1 }]]),
+      ),
     }
     const routes = dashboardRoutes(options, new ClusterPoller(options))
     server = await serveHttp(new HeldService(), watches, { host: '127.0.0.1', port: 0 }, routes)
