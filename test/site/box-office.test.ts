@@ -8,6 +8,7 @@ import {
 import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
 import { launchBrowser, watchedPage } from './browser.ts'
+import { slowDoubleClick } from './double-click.ts'
 
 const PATIENCE = { timeout: 60_000 }
 
@@ -63,6 +64,21 @@ describe('the seat map', { timeout: 180_000 }, () => {
       expect(await violations(page)).toEqual([])
     },
   )
+
+  test('takes a double click as one action, and reports a missing leader only until there is one', async () => {
+    const page = await open()
+    const restartA = page.getByRole('button', { name: 'Restart minikv a' })
+    await slowDoubleClick(page.getByRole('button', { name: 'Kill minikv a' }), () => restartA.waitFor())
+    await press(page, 'Kill minikv b', 'Kill minikv c')
+    await expectText(page, 'process-c-state', 'down')
+    expect(await restartA.count()).toBe(1)
+    await press(page, 'Kill the leader')
+    await expectText(page, 'refusal', 'There is no leader at the moment')
+    await press(page, 'Restart minikv a', 'Restart minikv b', 'Restart minikv c')
+    await expectText(page, 'refusal', /^$/)
+    await press(page, 'New evening') // the next test counts the kills
+    await expectText(page, 'kills', /^$/)
+  })
 
   test('says when it is out of date, and its tally agrees after a crowd has met kills and a slow bank', {
     tags: 'exhaustive',
