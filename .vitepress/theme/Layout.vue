@@ -10,6 +10,7 @@ import PageHead from './components/PageHead.vue'
 import SiteHeader from './components/SiteHeader.vue'
 import { copyEdit } from './copy-edit.ts'
 import { guardStash } from './editor/stash.ts'
+import { guardInput } from './input-guards.ts'
 import { useLive } from './live.ts'
 import NotFound from './NotFound.vue'
 import { registerServiceWorker } from './offline.ts'
@@ -33,6 +34,7 @@ useNavigation(() => {
 onMounted(() => {
   live.recall()
   guardStash()
+  guardInput()
   addEventListener('click', copyEdit)
   registerServiceWorker(site.value.base)
 })
@@ -47,7 +49,7 @@ watch(
 
 <template>
   <a class="skip" href="#text" :inert="railOpen">Skip to content</a>
-  <SiteHeader :rail-open="railOpen" :has-rail="frontmatter.layout !== 'home'" @toggle-rail="railOpen = !railOpen" />
+  <SiteHeader :rail-open="railOpen" :has-rail="frontmatter.layout !== 'home' && !page.isNotFound" @toggle-rail="railOpen = !railOpen" />
   <main v-if="page.isNotFound" id="text" class="alone" tabindex="-1"><NotFound /></main>
   <main v-else-if="frontmatter.layout === 'home'" id="text" class="home" tabindex="-1">
     <Content class="prose" />

@@ -86,6 +86,23 @@ test('the search reports a failed download, retries when it reopens, and then ke
   expect(complaints.splice(0)).toEqual([expect.stringContaining('503')])
 })
 
+test('when the server does not answer, the search, an example and Next name npm start', async () => {
+  const { page, complaints } = await local.open()
+  await page.goto(`${local.site.address}/05-raft/`, { waitUntil: 'networkidle' })
+  await page.locator('a[rel=next]').waitFor()
+  await page.route('**/*', (route) => route.abort('connectionrefused'))
+  const advice = { hasText: 'Check that npm start is still running' }
+  await page.getByRole('button', { name: 'Search' }).click()
+  await page.locator('.search-none', advice).waitFor()
+  await page.keyboard.press('Escape')
+  await page.getByRole('button', { name: 'Edit and run' }).first().click()
+  await page.locator('.example', advice).waitFor()
+  await page.locator('a[rel=next]').click()
+  await page.locator('.not-found', advice).waitFor()
+  expect(await page.locator('main').textContent()).not.toContain('typo')
+  complaints.length = 0 // the refused requests
+}, 180_000)
+
 test('Enter opens the first result when the search index arrives later', { tags: 'exhaustive' }, async () => {
   const { page } = await local.open()
   const held = new Promise<Route>((resolve) => void page.route('**/@search-index.json', resolve))

@@ -52,10 +52,17 @@ test('a reader starts the weekend, gives a wrong answer, reloads, fixes it and c
   await page.locator('.cm-focused .cm-activeLine', { hasText: 'wrong' }).waitFor()
   expect(await violations(page, { within: '.minikv-workspace' })).toEqual([])
 
+  const stay = page.getByText('You stay at checkpoint 5a.4')
+  await press(page, 'Begin 5a.5')
+  await stay.waitFor()
+  await verdict(page, /5a.4 fails/)
+  await page.locator('.minikv-workspace').scrollIntoViewIfNeeded()
+
   const heard = await spoken(page)
   await replaceText(page, `// mine\n${solutionOf('5a.4')}`)
   await verdict(page, /5a.4 passes$/)
   expect(await heard()).toEqual(['Checkpoint 5a.4 passes'])
+  expect(await stay.count()).toBe(0)
   await page.getByText('No type errors').waitFor()
   await press(page, 'Watch your cluster')
   await page.locator('[data-playground="5a.4"] .cluster-row').first().waitFor()

@@ -6,9 +6,10 @@ import { expect, test } from 'vitest'
 import { unpack } from '../../.vitepress/theme/editor/archive.ts'
 import { settle } from './browser.ts'
 import { builtSite } from './built-sites.ts'
+import { slowDoubleClick } from './double-click.ts'
 import { inBrowser } from './in-browser.ts'
 import { longTrace } from './long-trace.ts'
-import { chooseFromMenu, openEditor, tabToEditor, writeParts } from './typist.ts'
+import { chooseFromMenu, openEditor, panelSays, tabToEditor, writeParts } from './typist.ts'
 
 const path = '/01-message-passing/1.1-channel.html'
 const file = 'chapters/01-message-passing/channel.ts'
@@ -85,6 +86,39 @@ test('a solution to 1.1 passes, survives a reload, and can be exported and impor
     .locator('input[type=file]')
     .setInputFiles({ name: 'mine.zip', mimeType: 'application/zip', buffer: readFileSync(archive) })
   await other.page.locator('.checks header strong', { hasText: /^All \d+ checks pass$/ }).waitFor()
+}, 240_000)
+
+test('a text that passed survives a small edit and a reload, and a double click deletes or restores once', async () => {
+  const { page } = await book.openWithoutTypes()
+  const button = (verb: string) => page.getByRole('button', { name: new RegExp(`^${verb} the version`) })
+  const paste = async (text: string, summary: RegExp) => {
+    await page.locator('.editor-field .cm-content').press('Control+a')
+    await page.keyboard.insertText(text)
+    await panelSays(page, summary)
+  }
+  const [ALL_PASS, SOME_PASS] = [/^All \d+ checks pass$/, /^\d+ of \d+ checks pass$/]
+  await page.goto(book.site.address + path)
+  await openEditor(page)
+  await paste(`${solution}// an attempt that is worth a version of its own\n`, ALL_PASS)
+  await paste(solution.replace('return false', 'return true'), SOME_PASS)
+  await paste(`${solution}// mine\n`, ALL_PASS)
+  await page.reload()
+  await openEditor(page)
+  await paste(`${solution.replace('return false', 'return true')}// mine\n`, SOME_PASS)
+
+  await chooseFromMenu(page, 'Your files')
+  const passed = page.getByRole('button', { name: /^Restore .* 1 character longer/ })
+  await slowDoubleClick(passed, () => page.getByText('Restored.').waitFor())
+  await panelSays(page, ALL_PASS)
+  const count = await button('Delete').count()
+  await slowDoubleClick(button('Delete').first(), () => page.getByText('Deleted.').waitFor())
+  await page.keyboard.press('Escape')
+  await page.reload()
+  await openEditor(page)
+  await panelSays(page, ALL_PASS)
+  await chooseFromMenu(page, 'Your files')
+  await button('Delete').first().waitFor()
+  expect(await button('Delete').count()).toBe(count - 1)
 }, 240_000)
 
 test('a chapter’s overview shows stored progress without a hydration mismatch', { tags: 'exhaustive' }, async () => {

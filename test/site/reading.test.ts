@@ -34,6 +34,16 @@ describe('the search', () => {
     expect(requests.every((url) => url.startsWith(book.site.address))).toBe(true)
   })
 
+  test('leaves Enter to an input method that is composing a word', async () => {
+    const { page } = await book.open()
+    await page.goto(book.site.address, { waitUntil: 'networkidle' })
+    await page.getByRole('button', { name: 'Search' }).click()
+    await page.getByRole('searchbox').fill('circuit')
+    await page.locator('.search-results li').first().waitFor()
+    await page.getByRole('searchbox').dispatchEvent('keydown', { key: 'Enter', isComposing: true })
+    expect(await page.locator('dialog.search').count()).toBe(1)
+  })
+
   test('keeps what is typed while its scripts are still on their way', async () => {
     const { page } = await book.open()
     await page.goto(`${book.site.address}/glossary.html`, { waitUntil: 'networkidle' })
@@ -326,10 +336,11 @@ test('the switch toggles dark mode, and the choice survives a reload', async () 
 })
 
 test('an unknown URL shows the 404 page, which links to the home page', async () => {
-  const { page, complaints } = await book.open()
+  const { page, complaints } = await book.open({ viewport: { width: 390, height: 800 } })
   await page.goto(`${book.site.address}/nowhere.html`, { waitUntil: 'networkidle' })
   expect(complaints.splice(0).join()).toContain('404')
   expect(await page.locator('h1').textContent()).toContain('Page not found')
+  expect(await page.getByRole('button', { name: 'Contents' }).count(), 'it has no contents to open').toBe(0)
   await page.getByRole('link', { name: 'Go to the contents' }).click()
   await page.getByRole('heading', { name: 'Quorum' }).waitFor()
 })

@@ -118,6 +118,17 @@ test('a slider shows its outcome at once, and no sentence moves the controls', a
   expect(await scene.locator('.scene-action').innerText()).toBe('Watch it happen')
 })
 
+test('after a slider has edited the example, a reload offers the edits and opens no editor', async () => {
+  const scene = await open({ path: '/05-raft/', example: 'lost-order' })
+  const page = scene.page()
+  await scene.locator('.scene-knob input').fill('2')
+  await scene.getByText('drawn from your edit').waitFor()
+  await page.reload()
+  await page.getByRole('button', { name: 'Open your edits' }).waitFor()
+  await page.waitForLoadState('networkidle')
+  expect(await page.locator('.example .cm-editor').count()).toBe(0)
+})
+
 test('the cluster of the Raft opening fits below the header, with all its controls', {
   tags: 'exhaustive',
 }, async () => {

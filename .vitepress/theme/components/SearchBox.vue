@@ -3,6 +3,7 @@
 
 import { useRouter, withBase } from 'vitepress'
 import { computed, onMounted, ref, shallowRef, useTemplateRef } from 'vue'
+import { DOWNLOAD_ADVICE } from '../download-advice.ts'
 import { plural } from '../plural.ts'
 import type { Search, SearchResult } from '../search-query.ts'
 
@@ -24,7 +25,7 @@ onMounted(async () => {
     search.value = await searchIndex.open()
     if (submitted === query.value && dialog.value?.open) goToFirst()
   } catch (error) {
-    notice.value = `The search index could not be loaded (${error instanceof Error ? error.message : error}). Open the search again to retry.`
+    notice.value = `The search index could not be loaded (${error instanceof Error ? error.message : error}). ${DOWNLOAD_ADVICE}, and open the search again.`
   }
 })
 

@@ -28,3 +28,21 @@ export function saveEdits(key: string, edits: Edits): boolean {
     return false
   }
 }
+
+/** Whether the example's editor was open when the reader last left the page. */
+export function wasOpen(key: string): boolean {
+  try {
+    return sessionStorage.getItem(`${key} open`) !== null
+  } catch {
+    return false
+  }
+}
+
+export function rememberOpen(key: string, isOpen: boolean): void {
+  try {
+    if (isOpen) sessionStorage.setItem(`${key} open`, '')
+    else sessionStorage.removeItem(`${key} open`)
+  } catch {
+    // Storage is full or disabled, so the editor stays closed after a reload.
+  }
+}

@@ -14,6 +14,7 @@ import {
   onMounted,
   shallowRef,
 } from 'vue'
+import { DOWNLOAD_ADVICE } from '../download-advice.ts'
 import { anchorTextBelow } from '../scroll-anchor.ts'
 
 type Load = () => Promise<{ readonly default: Component }>
@@ -97,5 +98,9 @@ function nearTo(element: Element): Promise<void> {
 const LostFrame = defineComponent({
   name: 'LostFrame',
   render: () =>
-    h('p', { class: 'figure-place', role: 'alert' }, 'This figure could not be loaded. Reload the page to try again.'),
+    h(
+      'p',
+      { class: 'figure-place', role: 'alert' },
+      `This figure could not be loaded. ${DOWNLOAD_ADVICE}, and reload the page.`,
+    ),
 })

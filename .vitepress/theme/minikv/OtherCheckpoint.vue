@@ -7,6 +7,7 @@ import { describeWork, recommendBackup } from '../../../chapters/commands/minikv
 import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
 import type { MinikvState, Outcome } from '../../dev-server/minikv-state.ts'
 import Backups from './Backups.vue'
+import { headlineOf } from './headline.ts'
 import SwitchButton from './SwitchButton.vue'
 import { data as sections } from './sections.data.ts'
 import { FOLDER, linkToStep, useMinikv } from './use-minikv.ts'
@@ -25,12 +26,12 @@ const backup = computed(() => {
 })
 const isBeginning = ref(false)
 const rejection = ref('')
-watch(
-  () => state.core?.checkpoint ?? state.beginsAt,
-  () => {
-    rejection.value = ''
-  },
-)
+const position = computed(() => state.core?.checkpoint ?? state.beginsAt)
+const isPassing = computed(() => position.value !== undefined && headlineOf(position.value, state).tone === 'passed')
+// "You stay at 1b.1 until its checks pass" is out of date once they pass, or once the reader is elsewhere.
+watch([position, isPassing], ([now, passes], [before]) => {
+  if (passes || now !== before) rejection.value = ''
+})
 
 function onBegin(): void {
   emit('begin')

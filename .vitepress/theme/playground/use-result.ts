@@ -82,7 +82,7 @@ async function fetchResult(
     return {
       problem: IS_LIVE
         ? 'The program could not be run: check that npm start is still running.'
-        : 'The recording could not be loaded. Reload the page to try again.',
+        : 'The recording could not be loaded. Check your connection, and reload the page.',
     }
   }
 }

@@ -17,7 +17,10 @@ export function isFromPage(name: string): boolean {
   return name.startsWith(prefix)
 }
 
-/** Stores a run. `lines` has the format of a replay file. Rejects if the browser's storage is unavailable. */
+/**
+ * Stores a run. `lines` has the format of a replay file. Resolves after the commit, because ending a worker aborts its
+ * open transactions. Rejects if the browser's storage is unavailable.
+ */
 export async function keepRun(name: string, lines: string): Promise<void> {
   await inStore('readwrite', (runs) => runs.put(lines, name))
 }
@@ -33,9 +36,15 @@ async function inStore(mode: IDBTransactionMode, ask: (runs: IDBObjectStore) => 
   opening.onupgradeneeded = () => opening.result.createObjectStore(store)
   const database = await settled(opening)
   try {
-    return await settled(ask(database.transaction(store, mode).objectStore(store)))
+    const transaction = database.transaction(store, mode)
+    const request = ask(transaction.objectStore(store))
+    await new Promise((resolve, reject) => {
+      transaction.oncomplete = resolve
+      transaction.onabort = () => reject(transaction.error)
+    })
+    return request.result
   } finally {
-    database.close() // takes effect when its transactions have finished
+    database.close()
   }
 }
 
