@@ -16,6 +16,11 @@ export interface Entry {
   readonly bytes: Uint8Array
   /** The revision of the key's last change. */
   readonly revision: number
+  /**
+   * `'hash'` or `'stream'` if the key holds one, and absent for a string. The value is then only a summary: the number
+   * of the hash's fields, or the stream's last ID.
+   */
+  readonly type?: string
 }
 
 /** The headers of an HTTP request: a record, as in `node:http`, or the `Headers` of `fetch`. */
@@ -106,7 +111,7 @@ export interface StepResult {
   readonly entry?: Entry
   /** For `increment`: the new value. For `append`: the new length. For `delete` and `expire`: 1 if the key existed. */
   readonly number?: bigint
-  /** Why this step failed, such as `not an integer`. The other steps still took effect. */
+  /** Why this step failed, such as `not an integer` or `wrong type`. The other steps still took effect. */
   readonly error?: string
 }
 
@@ -143,6 +148,8 @@ export interface KeyChange {
   /** The new value, or `undefined` if the key was deleted or has expired. */
   readonly value: string | undefined
   readonly bytes: Uint8Array | undefined
+  /** As in `Entry`: the type, if the key now holds a hash or a stream. */
+  readonly type?: string
 }
 
 /**

@@ -6,10 +6,14 @@ import { errorMessage } from '#message-passing/error-message'
 import { RpcError } from '#networking/rpc/status'
 import { mayHaveHappened } from '#resilience/call'
 
-/** The error code for each HTTP status. A node responds with 429 after too many wrong tokens. */
+/**
+ * The error code for each HTTP status. A node responds with 422 if a key holds a hash or a stream, and with 429 after
+ * too many wrong tokens.
+ */
 const STATUS_CODES: Readonly<Record<number, QuorumErrorCode>> = {
   401: 'UNAUTHENTICATED',
   403: 'PERMISSION_DENIED',
+  422: 'FAILED_PRECONDITION',
   429: 'UNAUTHENTICATED',
 }
 

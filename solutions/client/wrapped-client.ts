@@ -77,8 +77,13 @@ export function keepConnected<T>(
   return started.then(({ result }) => result)
 }
 
-/** Calls the client's `scan`, or lists one page after another if it has none. */
+/** Yields the library's own records with this prefix. They are strings, so hashes and streams are left out. */
 export async function* scan(client: BasicClient, prefix: string, call: CallOptions): AsyncGenerator<Entry, void> {
+  for await (const entry of scanAll(client, prefix, call)) if (entry.type === undefined) yield entry
+}
+
+/** Calls the client's `scan`, or lists one page after another if it has none. */
+async function* scanAll(client: BasicClient, prefix: string, call: CallOptions): AsyncGenerator<Entry, void> {
   if (client.scan !== undefined) return yield* client.scan(prefix, call)
   let from: Uint8Array | undefined
   do {

@@ -201,6 +201,7 @@ interface ReceivedChange {
   readonly value?: string
   readonly valueBase64?: string
   readonly created?: Revision
+  readonly type?: string
 }
 
 function batchOf({ revision, updates }: ReceivedBatch): Batch {
@@ -208,10 +209,11 @@ function batchOf({ revision, updates }: ReceivedBatch): Batch {
     revision,
     updates: updates.map((update) => ({
       revision: update.revision,
-      changes: update.changes.map(({ key, keyBase64, value, valueBase64, created = 0 }) => ({
+      changes: update.changes.map(({ key, keyBase64, value, valueBase64, created = 0, type }) => ({
         key: received(key, keyBase64) ?? new Uint8Array(0),
         value: received(value, valueBase64),
         created,
+        ...(type !== undefined && { type }),
       })),
     })),
   }

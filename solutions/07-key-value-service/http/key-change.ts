@@ -10,6 +10,9 @@ import { inSession, normalizeCachedOutcome } from '#key-value-service/http/sessi
 import type { Precondition, Revision, Step, StepAnswer } from '#key-value-service/operation'
 import { USE_HEADROOM } from '#key-value-service/store/quota'
 
+/** The error for a TTL of zero, with which the store would delete the key. The text follows the name of the write. */
+export const ZERO_TTL = 'has expiresAfterMs 0, but a TTL must be at least 1; omit it for a key that never expires'
+
 /** The result of a successful write. */
 interface Changed {
   /** The store's revision after the write. */

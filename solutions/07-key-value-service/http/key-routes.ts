@@ -7,7 +7,7 @@ import { ageHeader, ageMsMaxOf } from '#key-value-service/http/cache-control'
 import { etagOf, holds, parseConditions } from '#key-value-service/http/conditions'
 import { usesHeadroom } from '#key-value-service/http/headroom-header'
 import { encodeBytesField } from '#key-value-service/http/json-bytes'
-import { change, conflict, noValue } from '#key-value-service/http/key-change'
+import { change, conflict, noValue, ZERO_TTL } from '#key-value-service/http/key-change'
 import { empty, type HttpResponse, json } from '#key-value-service/http/message'
 import { problem, problemFromOutcome } from '#key-value-service/http/problem'
 import type { Handler, Routes } from '#key-value-service/http/route'
@@ -15,6 +15,7 @@ import { integerParameter, parametersOf, percentEncoded } from '#key-value-servi
 import type { StoreEntry } from '#key-value-service/operation'
 import type { Outcome } from '#key-value-service/service'
 import { toBinaryString } from '#key-value-service/store/binary-string'
+import { describeValue } from '#serialization/codec/describe'
 
 const get: Handler = ({ service, key, query, headers }, respond) => {
   if (query !== '') return respond(unexpectedQuery(query))
@@ -25,8 +26,9 @@ const get: Handler = ({ service, key, query, headers }, respond) => {
     if (outcome.kind !== 'entry') return respond(problemFromOutcome(outcome))
     const { entry, revision } = outcome
     if (entry === undefined) return respond(noValue(revision, ageMs))
-    if (!holds(ifMatch, entry.modified)) return respond(conflict(entry.modified, revision))
     const state = { etag: etagOf(entry.modified), revision: String(revision), ...ageHeader(ageMs) }
+    if (entry.type !== undefined) return respond(problem('wrong-type', describeWrongType(key, entry.type), state))
+    if (!holds(ifMatch, entry.modified)) return respond(conflict(entry.modified, revision))
     // A malformed `If-None-Match` is treated as not matching.
     if (typeof ifNoneMatch === 'object' && !holds(ifNoneMatch, entry.modified)) return respond(empty(304, state))
     respond({ status: 200, headers: { 'content-type': 'application/octet-stream', ...state }, body: entry.value })
@@ -34,10 +36,15 @@ const get: Handler = ({ service, key, query, headers }, respond) => {
   service.read({ kind: 'entry', key }, settle, ageMsMaxOf(headers))
 }
 
+function describeWrongType(key: Uint8Array, type: string): string {
+  return `the key ${describeValue(new TextDecoder().decode(key))} holds a ${type}, not a string`
+}
+
 const put: Handler = (call, respond) => {
   const parameters = parametersOf(call.query, ['expiresAfterMs'])
   const expiresAfterMs = typeof parameters === 'string' ? parameters : integerParameter(parameters, 'expiresAfterMs')
   if (typeof expiresAfterMs === 'string') return respond(problem('bad-request', expiresAfterMs))
+  if (expiresAfterMs === 0) return respond(problem('bad-request', `the request ${ZERO_TTL}`))
   if (call.headers['content-range'] !== undefined) {
     return respond(problem('bad-request', 'Content-Range is not supported; send the whole value'))
   }

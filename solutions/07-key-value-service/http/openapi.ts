@@ -85,6 +85,8 @@ const memberOfCluster = {
   },
 }
 
+const ttl = { ...natural, minimum: 1 }
+
 const key = {
   parameters: [keyParameter],
   get: {
@@ -93,18 +95,12 @@ const key = {
     responses: {
       200: { description: 'The raw value.', headers, content: octets },
       304: { description: 'The client already has the current value.', headers },
-      ...problems(...READ, 'not-found', 'changed', 'key-too-long'),
+      ...problems(...READ, 'not-found', 'changed', 'key-too-long', 'wrong-type'),
     },
   },
   put: {
     summary: 'Sets the value of a key',
-    parameters: [
-      ifMatch,
-      ifNoneMatch,
-      session,
-      headroom,
-      inQuery('expiresAfterMs', 'The TTL in milliseconds.', natural),
-    ],
+    parameters: [ifMatch, ifNoneMatch, session, headroom, inQuery('expiresAfterMs', 'The TTL in milliseconds.', ttl)],
     requestBody: { required: true, content: octets },
     responses: {
       201: { description: 'The key was created.', headers },
@@ -144,7 +140,7 @@ const step = object(
     kind: { enum: ['get', 'set', 'delete', 'increment', 'append', 'expire'] },
     ...keyFields,
     ...valueFields,
-    expiresAfterMs: natural,
+    expiresAfterMs: ttl,
     atMs: { ...natural, description: 'For expire: the expiration time, in Unix milliseconds.' },
     by: { ...text, description: 'For increment: an integer as a string.' },
   },
@@ -160,7 +156,7 @@ const transactions = {
     requestBody: { required: true, content: { 'application/json': { schema: transaction } } },
     responses: {
       200: json('The result of the transaction.', result),
-      ...problems(...CHANGE, 'not-json', 'out-of-memory'),
+      ...problems(...CHANGE, 'not-json', 'out-of-memory', 'wrong-type'),
     },
   },
 }

@@ -78,6 +78,12 @@ export const PROBLEMS = {
     meaning:
       'The key does not satisfy If-Match or If-None-Match, and the request had no effect. If the key exists, ETag has its current tag. Read the key and retry.',
   },
+  'wrong-type': {
+    status: 422,
+    title: 'The key holds another type of value',
+    meaning:
+      'The request reads or compares a string, but the key holds a hash or a stream. The request had no effect. Use the Redis commands for that type.',
+  },
   'not-json': {
     status: 415,
     title: 'The body is not declared as JSON',

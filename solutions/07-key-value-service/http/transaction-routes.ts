@@ -5,7 +5,8 @@
  */
 import { usesHeadroom } from '#key-value-service/http/headroom-header'
 import { decodeBytesField, encodeBytesField } from '#key-value-service/http/json-bytes'
-import { json } from '#key-value-service/http/message'
+import { ZERO_TTL } from '#key-value-service/http/key-change'
+import { type HttpResponse, json } from '#key-value-service/http/message'
 import { problem, problemFromOutcome } from '#key-value-service/http/problem'
 import type { Handler, Routes } from '#key-value-service/http/route'
 import { inSession, normalizeCachedOutcome } from '#key-value-service/http/session-header'
@@ -14,6 +15,7 @@ import { memoryOf } from '#key-value-service/limits/reply-backpressure'
 import type { Answer, Guard, Step, TransactionAnswer } from '#key-value-service/operation'
 import { KEY_BYTES_MAX } from '#key-value-service/store'
 import { USE_HEADROOM } from '#key-value-service/store/quota'
+import { isGuardRefused, isValueGuard, refuseTypedEntry } from '#key-value-service/store/wrong-type'
 import { explain } from '#serialization/codec/decoded'
 import { json as jsonCodec } from '#serialization/json/json'
 import { bool, bytes, type Infer, i64, list, optional, string, struct, u53, union } from '#serialization/schema'
@@ -85,13 +87,20 @@ const transact: Handler = (call, respond) => {
   call.service.update(update, (settled) => {
     const outcome = normalizeCachedOutcome(settled)
     if (outcome.kind !== 'transaction') return respond(problemFromOutcome(outcome))
+    if (isGuardRefused(transaction, outcome)) return respond(wrongTypeInGuard(transaction.guards))
     const { isHeld, revision } = outcome
-    const answers = isHeld ? outcome.answers : outcome.answers.slice(0, otherwise.length) // without `USE_HEADROOM`
+    const asked = isHeld ? outcome.answers : outcome.answers.slice(0, otherwise.length) // without `USE_HEADROOM`
+    const answers = asked.map(refuseTypedEntry)
     const heldBytes = memoryOf(answers)
     if (heldBytes <= WHOLE_BYTES_MAX)
       return respond(json({ held: isHeld, revision, answers: answers.map(answerToJson) }))
     respond({ ...json(null), body: { pieces: encodeInChunks({ ...outcome, answers }), heldBytes } })
   })
+}
+
+function wrongTypeInGuard(guards: readonly Guard[]): HttpResponse {
+  const suspects = guards.flatMap((guard, position) => (isValueGuard(guard) ? [`guards[${position}]`] : []))
+  return problem('wrong-type', `${suspects.join(' or ')} compares a value, but its key holds a hash or a stream`)
 }
 
 /** Answers of up to 256 KiB are encoded at once. Larger ones are streamed, because 1,000 steps can read 1,000 MiB. */
@@ -161,6 +170,7 @@ function stepOf(step: Infer<typeof StepMember>, faults: ValidationErrors): Step 
       const written = decodeBytesField(step.value, step.valueBase64) ?? faults.note('needs either value or valueBase64')
       if (step.kind === 'append') return { kind: 'append', key: changed, value: written }
       const { expiresAfterMs } = step
+      if (expiresAfterMs === 0) faults.note(ZERO_TTL)
       return { kind: 'set', key: changed, value: written, condition: undefined, expiresAfterMs }
     }
   }

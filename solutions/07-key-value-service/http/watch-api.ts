@@ -5,7 +5,8 @@
  *     { "ended": "compacted", "detail": "…" }
  *
  * After a message with `updates`, the client has received all changes up to that message's `revision`. A change without
- * a value is a deletion. A message with `ended` is the last message of a watch.
+ * a value is a deletion, and one with a `type` has only a summary of a hash or a stream as its value. A message with
+ * `ended` is the last message of a watch.
  */
 import { encodeBytesField } from '#key-value-service/http/json-bytes'
 import type { HttpResponse } from '#key-value-service/http/message'
@@ -153,7 +154,7 @@ function joined(chunks: Iterator<string, string>): string {
   }
 }
 
-function changeToJson({ key, value, created }: Change): object {
+function changeToJson({ key, value, created, type }: Change): object {
   if (value === undefined) return encodeBytesField('key', key)
-  return { ...encodeBytesField('key', key), ...encodeBytesField('value', value), created }
+  return { ...encodeBytesField('key', key), ...encodeBytesField('value', value), created, type }
 }

@@ -6,12 +6,17 @@ import { type Client, type Handler, type Handlers, nameOf, reply, replyTo } from
 import { checkOnly, whenAdmitted } from '#key-value-service/redis/read-modify-write'
 import { type Outcome, type RequestHeaders, type Service, SHARDS } from '#key-value-service/service'
 import { toBinaryString } from '#key-value-service/store/binary-string'
+import { USERS_KEY } from '#key-value-service/store/growth'
+import { RESTORE_MARKER } from '#key-value-service/store/restore-epoch'
 import { errorReply, OK, type Reply } from '#networking/resp/reply'
 
 const NONE = new Uint8Array(0)
 
-/** The prefix of the service's own keys, such as those that store the users. A flush keeps them. */
-const INTERNAL_PREFIX = 'quorum:'
+/** Whether the service itself stores this key: a copy of the users, or the marker of a restore. A flush keeps it. */
+function isServiceKey(key: Uint8Array): boolean {
+  const name = toBinaryString(key)
+  return name === RESTORE_MARKER || USERS_KEY.test(name)
+}
 
 /**
  * The number of keys in one page. Even a page of the longest keys fits into the node's budget for requests in flight.
@@ -68,9 +73,7 @@ class Flush {
     const headers: RequestHeaders | undefined = this.#shards && { [SHARDS]: this.#shards.join(' ') }
     const onPage = (page: Outcome) => {
       if (page.kind !== 'keys') return this.#fail(page)
-      const keys = page.keys.filter(
-        (key) => toBinaryString(key.subarray(0, INTERNAL_PREFIX.length)) !== INTERNAL_PREFIX,
-      )
+      const keys = page.keys.filter((key) => !isServiceKey(key))
       const next = () => (page.next === undefined ? this.#settle(OK) : this.#list(page.next))
       whenAdmitted(this.#service, () => this.#delete(keys, next))
     }

@@ -48,7 +48,7 @@ export function firstReply(answer: Answer): Reply {
 }
 
 function doneReply(answer: Answer): Reply {
-  return answer.kind === 'transaction' && answer.isHeld ? OK : NULL
+  return answer.kind === 'transaction' && answer.isHeld ? OK : firstReply(answer) // nil, or the guard's refusal
 }
 
 /**

@@ -23,6 +23,7 @@ import { type KeyRecord, StoreKeys } from '#key-value-service/store/keys'
 import { allEntries, executeQuery } from '#key-value-service/store/query'
 import { allows, untilMsOf } from '#key-value-service/store/ttl'
 import type { ValueTypes } from '#key-value-service/store/value-type'
+import { isValueGuard, refuseGuard, refuseTypedEntries, TYPE_CHECK_VERSION } from '#key-value-service/store/wrong-type'
 
 export type { StoreEntry }
 
@@ -169,19 +170,20 @@ export abstract class StoreBase {
         return { kind: 'done' }
       case 'transaction':
         this.storedKeys.countRevisions()
-        return this.core.transact(this.#stopAtWrongType(update))
+        return this.#transact(update)
       case 'batch':
         this.storedKeys.countRevisions()
+        if (this.#comparesTyped(update.guards)) return refused('wrong type')
         if (!this.core.holdAll(update.guards)) return { kind: 'absent' }
-        return {
-          kind: 'batch',
-          answers: update.transactions.map((each) => this.core.transact(this.#stopAtWrongType(each))),
-        }
+        return { kind: 'batch', answers: update.transactions.map((each) => this.#transact(each)) }
       case 'openSession':
         this.storedKeys.countRevisions()
         return this.sessions.open(this.nowMs)
       case 'inSession':
-        return this.sessions.perform(this.nowMs, update, () => this.#update(update.write))
+        return this.sessions.perform(this.nowMs, update, () => {
+          const answer = this.#update(update.write)
+          return this.#checksTypes ? refuseTypedEntries(answer) : answer
+        })
       case 'closeSession':
         return this.sessions.close(update.session)
       case 'allow':
@@ -192,6 +194,11 @@ export abstract class StoreBase {
           this.storedKeys.countRevisions()
         return this.dispatchChange(update)
     }
+  }
+
+  #transact(transaction: Transaction): TransactionAnswer {
+    if (this.#comparesTyped(transaction.guards)) return refuseGuard(transaction, this.revision)
+    return this.core.transact(this.#stopAtWrongType(transaction))
   }
 
   /** Applies a change, unless it exceeds a limit or its key has the wrong type. */
@@ -227,9 +234,34 @@ export abstract class StoreBase {
 
   /** Whether the change needs plain bytes, but its key holds a typed value. */
   #lacksBytes(change: Change): boolean {
+    if (change.kind === 'set')
+      return change.condition?.kind === 'equal' && this.#checksTypes && this.#isTyped(change.key)
     if (change.kind !== 'increment' && change.kind !== 'append' && change.kind !== 'addDecimal') return false
-    const key = toBinaryString(change.key)
+    return this.#isTyped(change.key)
+  }
+
+  /**
+   * Whether a guard compares a typed value with plain bytes, and all other
+   * guards hold. If one of those fails, such as the guard on a user's
+   * permissions, the result must not reveal the key's type.
+   */
+  #comparesTyped(guards: readonly Guard[]): boolean {
+    if (!this.#checksTypes || !this.storedKeys.hasOthers) return false
+    const others = guards.filter((guard) => !isValueGuard(guard) || !this.#isTyped(guard.key))
+    return others.length < guards.length && this.core.holdAll(others)
+  }
+
+  #isTyped(bytes: Uint8Array): boolean {
+    const key = toBinaryString(bytes)
     return this.storedKeys.isOther(key) && this.core.take(key) !== undefined
+  }
+
+  /**
+   * Whether the rules of `store/wrong-type` apply. Entries of earlier command
+   * versions must replay without them.
+   */
+  get #checksTypes(): boolean {
+    return this.commandVersion >= TYPE_CHECK_VERSION
   }
 
   /**

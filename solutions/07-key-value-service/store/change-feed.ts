@@ -15,6 +15,8 @@ export interface Change {
   readonly value: Uint8Array | undefined
   /** The revision that created the key, or 0 if the key was removed. */
   readonly created: Revision
+  /** The name of the value's type, if the key holds a typed value. In that case, `value` is only a summary. */
+  readonly type?: string | undefined
 }
 
 /** All changes made by one update. */
@@ -41,10 +43,12 @@ export class StoreChange implements Change {
   readonly created: Revision
   readonly #key: string
   readonly #value: StoredValue | undefined
+  readonly #type: string | undefined
 
-  constructor(key: string, value: StoredValue | undefined, created: Revision) {
+  constructor(key: string, value: StoredValue | undefined, created: Revision, type?: string) {
     this.#key = key
     this.#value = value
+    this.#type = type
     this.created = created
   }
 
@@ -54,6 +58,10 @@ export class StoreChange implements Change {
 
   get value(): Uint8Array | undefined {
     return this.#value === undefined ? undefined : valueIn(this.#value)
+  }
+
+  get type(): string | undefined {
+    return this.#type
   }
 
   /** The combined length of key and value in bytes, computed without converting them. */

@@ -12,7 +12,7 @@ import { findType, type ValueTypes } from '#key-value-service/store/value-type'
  * The keys that hold the cluster's users. These keys are exempt from the quota, so that an operator can revoke a user's
  * access even when the cluster is full.
  */
-const USERS_KEY = /^quorum:users:\{\d{1,4}\}$/
+export const USERS_KEY = /^quorum:users:\{\d{1,4}\}$/
 
 /** Steps that run together. Only steps that are certain to run can make room for others. */
 interface Branch {

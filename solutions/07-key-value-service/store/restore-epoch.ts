@@ -14,6 +14,9 @@ import { Store } from '#key-value-service/store'
 import { configure, settingsOf } from '#key-value-service/store/settings'
 import type { ValueTypes } from '#key-value-service/store/value-type'
 
+/** The marker key, which exists only while a restore is incomplete. */
+export const RESTORE_MARKER = 'quorum:restore'
+
 /** The first command version in which session IDs are seeded from the time of the first session. */
 const EPOCHS_VERSION = 6
 

@@ -21,6 +21,8 @@ export interface LoggedEvent extends EventId {
   /** The event's offset, which is opaque outside the log. */
   readonly at: string
   readonly event: Uint8Array
+  /** The name under which older workers record this sender, if that differs. Other senders may share it. */
+  readonly formerSender?: string
 }
 
 /** The offset before the first remaining event of a partition. */

@@ -19,9 +19,12 @@ import {
   jetstreamManager,
 } from '@nats-io/jetstream'
 import { connect, headers, type NatsConnection } from '@nats-io/transport-node'
+import { percentDecoded } from '#key-value-service/http/target'
+import { toBinaryString } from '#key-value-service/store/binary-string'
 import { Channel, CLOSED, EMPTY } from '#message-passing/channel'
 import { errorMessage } from '#message-passing/error-message'
 import { BEGINNING, type EventId, type EventLog, type LoggedEvent } from '#streams-and-shards/events/event-log'
+import { senderNamesOf } from '#streams-and-shards/events/sender-names'
 
 /** The maximum number of events per read. */
 const EVENTS_MAX = 16
@@ -183,8 +186,10 @@ async function receiveAll({ arrived, messages }: Reader): Promise<void> {
  * the stream, so it never counts as a duplicate.
  */
 function toLoggedEvent({ seq, headers: messageHeaders, data }: JsMsg): LoggedEvent {
-  const sender = unescapeHeader(messageHeaders?.get('Sender') ?? '')
+  const header = messageHeaders?.get('Sender') ?? ''
+  const bytes = percentDecoded(toBinaryString(Buffer.from(header))) ?? Buffer.from(header)
+  const names = senderNamesOf(bytes, unescapeHeader(header))
   const serial = Number(messageHeaders?.get('Serial'))
-  const isNumbered = sender !== '' && Number.isSafeInteger(serial) && serial > 0
-  return { at: `${seq}`, ...(isNumbered ? { sender, serial } : { sender: '', serial: seq }), event: data }
+  const isNumbered = names.sender !== '' && Number.isSafeInteger(serial) && serial > 0
+  return { at: `${seq}`, ...(isNumbered ? { ...names, serial } : { sender: '', serial: seq }), event: data }
 }

@@ -7,6 +7,7 @@
  */
 import { explain } from '#serialization/codec/decoded'
 import { BEGINNING, type EventId, type EventLog, type LoggedEvent } from '#streams-and-shards/events/event-log'
+import { senderNamesOf } from '#streams-and-shards/events/sender-names'
 import { changeCodec, decodeStreamResult, fieldsCodec, queryCodec } from '#streams-and-shards/stream/format'
 import { BEFORE_ALL, formatId, type StreamId } from '#streams-and-shards/stream/id'
 import { STREAM } from '#streams-and-shards/stream/value'
@@ -34,6 +35,8 @@ export class StreamLog implements EventLog {
   }
 
   async append(partition: number, { sender, serial }: EventId, event: Uint8Array): Promise<void> {
+    if (/\p{Surrogate}/u.test(sender))
+      throw new RangeError(`a sender must be valid Unicode, got ${JSON.stringify(sender)}`)
     const fields = ['sender', sender, 'serial', `${serial}`, 'event'].map((text) => encoder.encode(text))
     const append = { kind: 'append', fields: fieldsCodec.encode([...fields, event]), isNew: true } as const
     const change = changeCodec.encode(append)
@@ -74,11 +77,12 @@ function toLoggedEvent({ id, fields }: { readonly id: StreamId; readonly fields:
   for (let at = 0; at + 1 < decoded.value.length; at += 2) {
     found.set(decoder.decode(decoded.value[at]), new Uint8Array(decoded.value[at + 1] ?? []))
   }
-  const sender = decoder.decode(found.get('sender'))
+  const sender = found.get('sender') ?? new Uint8Array(0)
+  const names = senderNamesOf(sender, decoder.decode(sender))
   const serial = Number(decoder.decode(found.get('serial')))
-  const isNamed = sender !== '' && Number.isSafeInteger(serial) && serial > 0
+  const isNamed = names.sender !== '' && Number.isSafeInteger(serial) && serial > 0
   const event = found.get('event') ?? new Uint8Array(0)
-  return { at: formatId(id), ...(isNamed ? { sender, serial } : syntheticEventId(id)), event }
+  return { at: formatId(id), ...(isNamed ? { ...names, serial } : syntheticEventId(id)), event }
 }
 
 /**

@@ -294,6 +294,12 @@ function recordOf(headers: IncomingHeaders): RequestHeaders {
   return Object.fromEntries(TRACE_HEADERS.map((name) => [name, get.call(headers, name) ?? undefined]))
 }
 
-function keyChangeOf({ key, value }: Change): KeyChange {
-  return { key: textOf(key), keyBytes: key, value: value && textOf(value), bytes: value }
+function keyChangeOf({ key, value, type }: Change): KeyChange {
+  return {
+    key: textOf(key),
+    keyBytes: key,
+    value: value && textOf(value),
+    bytes: value,
+    ...(type !== undefined && { type }),
+  }
 }

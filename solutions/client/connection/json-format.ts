@@ -47,7 +47,10 @@ export function decodePage(response: Uint8Array): Listing {
   const { revision, keys, next } = JSON.parse(textOf(response)) as PageJson // the route's format
   const from = /[?&]from=([^&]*)/.exec(next ?? '')?.[1]
   return {
-    entries: keys.map((each) => entryOf(decodeKey(each), decodeValue(each), each.modified ?? 0)),
+    entries: keys.map((each) => ({
+      ...entryOf(decodeKey(each), decodeValue(each), each.modified ?? 0),
+      ...(each.type !== undefined && { type: each.type }),
+    })),
     revision,
     next: from === undefined ? undefined : percentDecoded(from),
   }
@@ -63,6 +66,7 @@ interface Fields {
   readonly value?: string
   readonly valueBase64?: string
   readonly modified?: number
+  readonly type?: string
   readonly number?: string
   readonly refused?: string
 }

@@ -5,15 +5,13 @@ import { UsageError } from '#key-value-service/address'
 import type { Revision } from '#key-value-service/operation'
 import { BackupRefused, readBackupChunks } from '#key-value-service/store/backup'
 import { toBinaryString } from '#key-value-service/store/binary-string'
+import { RESTORE_MARKER } from '#key-value-service/store/restore-epoch'
 import { chunkDecoder } from '#key-value-service/store/snapshot'
 import { EXPIRY_OVERHEAD_BYTES, KEY_OVERHEAD_BYTES, TYPED_VALUE_OVERHEAD_BYTES } from '#key-value-service/store/usage'
 import { errorMessage } from '#message-passing/error-message'
 import { AdminRequestError } from '#operations/admin/admin-client.node'
 import { numberOfUsersKey, UsersKeys } from '#production/auth/users-keys'
 import { KEY_PREFIX_BYTES } from '#production/etcd/key-layout'
-
-/** The marker key, which exists only while a restore is incomplete. */
-export const RESTORE_MARKER = 'quorum:restore'
 
 /** A key in a backup. */
 export interface BackupEntry {

@@ -11,7 +11,7 @@ import { type Clock, sleep } from '#message-passing/clock'
 import { AdminRequestError } from '#operations/admin/admin-client.node'
 import type { ClusterRequests } from '#operations/admin/cluster-requests.node'
 import { showKey } from '#operations/backup/restore-writes.node'
-import { isUsersKey } from '#production/auth/users-keys'
+import { numberOfUsersKey } from '#production/auth/users-keys'
 
 /** A little longer than the TTL of an announcement. A saga's timer is shorter, unless the saga has a longer lease. */
 const WAIT_MS_MAX = 35_000
@@ -66,7 +66,7 @@ export function describeKey(key: Uint8Array): string {
 }
 
 function remedyFor(key: Uint8Array): string {
-  if (isUsersKey(key, false))
+  if (numberOfUsersKey(key) !== undefined)
     return 'That key stores the users, and FLUSHALL keeps it, so restore into a new cluster before you add users'
   if (WORKER_KEY.test(Buffer.from(key).toString('latin1'))) return `A worker wrote that key, so ${WORKER_REMEDY}`
   return `If a client wrote that key during or after a FLUSHALL, stop the clients and flush again. If the nodes run a worker, a flush does not help: ${WORKER_REMEDY}`

@@ -71,14 +71,19 @@ export class WatchError {
 }
 
 function reportChange(revision: number, change: Change): void {
-  const { key, value } = change
-  const fields = { revision, ...encodeBytesField('key', key), ...(value && encodeBytesField('value', value)) }
+  const { key, value, type } = change
+  const fields = {
+    revision,
+    ...encodeBytesField('key', key),
+    ...(value && encodeBytesField('value', value)),
+    ...(type && { type }),
+  }
   reportEvent(value === undefined ? 'delete' : 'set', fields, `${revision}  ${formatChange(change)}`)
 }
 
-function formatChange({ key, value }: Change): string {
+function formatChange({ key, value, type }: Change): string {
   if (value === undefined) return `${quote(key)} ${pc.yellow('was deleted')}`
-  return `${quote(key)} = ${quote(value)}`
+  return `${quote(key)} = ${type === undefined ? quote(value) : `(${type})`}`
 }
 
 /** Formats bytes as a quoted string, so that control characters cannot affect the terminal. */

@@ -4,6 +4,9 @@ import { HttpClient } from './http-client.ts'
 
 test.each([
   ['PUT /keys/a?expiresAfterMs=soon', {}, '', 400],
+  ['PUT /keys/a?expiresAfterMs=0', {}, '', 400],
+  ['POST /transactions', {}, '{"steps":[{"kind":"set","key":"a","value":"","expiresAfterMs":0}]}', 400],
+  ['POST /transactions', {}, '{"steps":[],"otherwise":[{"kind":"set","key":"a","value":"","expiresAfterMs":0}]}', 400],
   ['PUT /keys/a?b', {}, '', 400],
   ['PUT /keys/a', { session: '7;serial=x' }, '', 400],
   ['DELETE /sessions/0x1', {}, '', 404],

@@ -8,9 +8,9 @@ const DELETED: Outcome = { kind: 'number', number: 1 }
 const DENIED: Outcome = { kind: 'not done', reason: 'revoked', denied: 'forbidden', asRedis: 'NOPERM revoked' }
 
 /** Stores `count` keys, starts a flush, and settles its first `rounds` round trips. */
-async function startFlush(count: number, rounds: number, prefix = 'k'): Promise<RespClient> {
+async function startFlush(count: number, rounds: number, keyAt = (at: number) => `k${at}`): Promise<RespClient> {
   const client = new RespClient()
-  await ask(client, `MSET${Array.from({ length: count }, (_, at) => ` ${prefix}${at} 1`).join('')}`)
+  await ask(client, `MSET${Array.from({ length: count }, (_, at) => ` ${keyAt(at)} 1`).join('')}`)
   client.send('FLUSHALL\r\n')
   for (let round = 0; round < rounds; round++) client.service.settleAll()
   return client
@@ -55,9 +55,15 @@ test('a flush deletes 500 keys at a time, until none is left', async () => {
 })
 
 test("a flush continues after a whole page of the service's own keys", async () => {
-  const client = await startFlush(500, 3, 'quorum:')
+  const client = await startFlush(500, 3, (at) => `quorum:users:{${at}}`)
   await ask(client, 'MSET z 1 z:quorum: 1')
   expect(await ask(client, 'FLUSHDB', 'DBSIZE')).toBe('+OK|:500')
+})
+
+test("a flush deletes an application's keys that start with quorum:", async () => {
+  const client = new RespClient()
+  await ask(client, 'MSET quorum:session:7 1 quorum:users:ada 1 quorum:restored 1 quorum:load:0 1 quorum:users:{0} 1')
+  expect(await ask(client, 'FLUSHALL', 'KEYS *')).toBe('+OK|*1|$16|quorum:users:{0}')
 })
 
 test.each([

@@ -11,7 +11,12 @@ import { skippingClock } from '../tls/fake-hosts.ts'
 
 const CHANGES = {
   revision: 5,
-  updates: [{ revision: 5, changes: [{ key: 'user:1', value: 'Ada' }, { key: 'user:2' }] }],
+  updates: [
+    {
+      revision: 5,
+      changes: [{ key: 'user:1', value: 'Ada' }, { key: 'user:2' }, { key: 'user:3', value: '2', type: 'hash' }],
+    },
+  ],
 }
 
 /** The first connection gets the changes. Each connection ends for the reason `ended`, and a retry takes 10 s. */
@@ -40,7 +45,12 @@ test.each(['ahead', 'not allowed'])(
   async (ended) => {
     expect(await watch(ended, { after: '3' })).toEqual({
       error: expect.stringContaining(`it is ${ended}`),
-      output: ['watching "user:" after revision 3', '5  "user:1" = "Ada"', '5  "user:2" was deleted'],
+      output: [
+        'watching "user:" after revision 3',
+        '5  "user:1" = "Ada"',
+        '5  "user:2" was deleted',
+        '5  "user:3" = (hash)',
+      ],
       requests: ['ada /watch?prefix=user:&after=3'],
     })
   },

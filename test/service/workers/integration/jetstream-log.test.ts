@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { jetstream } from '@nats-io/jetstream'
-import { connect } from '@nats-io/transport-node'
+import { connect, headers } from '@nats-io/transport-node'
 import { expect, onTestFinished, test } from 'vitest'
 import type { LoggedEvent } from '#streams-and-shards/events/event-log'
 import { JetStreamLog } from '#streams-and-shards/events/jetstream-log.node'
@@ -79,6 +79,22 @@ test('messages without a sender and a serial are separate events', async ({ skip
   for (const text of ['one', 'two']) await jetstream(connection).publish('orders.0', event(text))
   await connection.close()
   expect(format(await readAll(log, 0, 2))).toEqual([' 1: one', ' 2: two'])
+  await log.close()
+})
+
+test('senders whose names are not UTF-8 stay apart', async ({ skip }) => {
+  await using server = await NatsServer.start('--jetstream')
+  if (server === undefined) return skip('nats-server is not installed')
+  const log = await JetStreamLog.open(server.address, 'orders')
+  const connection = await connect({ servers: server.address })
+  for (const sender of ['%C8', '%C9']) {
+    const sent = headers()
+    sent.set('Sender', sender)
+    sent.set('Serial', '1')
+    await jetstream(connection).publish('orders.0', event('one'), { headers: sent })
+  }
+  await connection.close()
+  expect(format(await readAll(log, 0, 2))).toEqual(['\ufffdhex:c8 1: one', '\ufffdhex:c9 1: one'])
   await log.close()
 })
 
