@@ -47,8 +47,11 @@ export interface GetOptions extends CallOptions {
 
 /** The options of `delete`. */
 export interface DeleteOptions extends CallOptions {
-  /** Writes only if the key's last change has this revision. 0 means that the key must not exist. */
-  readonly ifRevision?: number | undefined
+  /**
+   * Writes only if the key's last change has this revision. 0 means that the key must not exist. The value `undefined` is
+   * rejected, so write `entry?.revision ?? 0`.
+   */
+  readonly ifRevision?: number
 }
 
 /** The options of `set`. */
@@ -100,7 +103,7 @@ export type Step =
 
 /** A transaction runs `steps` atomically if every guard holds. If a guard fails, it runs `otherwise` instead. */
 export interface Transaction {
-  readonly guards?: readonly Guard[] | undefined
+  readonly guards?: readonly Guard[]
   readonly steps: readonly Step[]
   readonly otherwise?: readonly Step[] | undefined
 }
@@ -207,7 +210,7 @@ export interface ConnectOptions {
    * `nodes`, `token` and `tls`.
    */
   readonly credentials?: string | undefined
-  /** The user's token, for a cluster that requires authentication. */
+  /** The user's token, for a cluster that requires authentication. `undefined` means no token, not the folder's. */
   readonly token?: string | undefined
   /** Enables TLS. */
   readonly tls?: TlsOptions | undefined

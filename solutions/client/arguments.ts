@@ -34,6 +34,19 @@ export function requireInteger(value: number | undefined, name: string, min: num
     throw invalid(`${name} must be an integer of at least ${min}, got ${typeof value} ${String(value)}`)
 }
 
+/**
+ * Throws if a condition or a scope is present but `undefined`. The caller then lacks a value, and treating the option as
+ * omitted would switch its safeguard off. `advice` says what to write instead.
+ */
+export function requireDefined(options: object, name: string, advice: string): void {
+  if (name in options && Reflect.get(options, name) === undefined) throw invalid(`${name} is undefined; ${advice}`)
+}
+
+/** Throws if a name is empty, as from an empty field. Unrelated callers would otherwise share what it names. */
+export function requireNonEmpty(name: string, what: string): void {
+  if (name === '') throw invalid(`${what} must not be empty`)
+}
+
 /** Throws unless the value is a string. */
 export function requireString(value: string, name: string): void {
   if (typeof value !== 'string') throw invalid(`${name} must be a string, got ${describeType(value)}`)

@@ -18,6 +18,9 @@ export function lockSightingKey(name: string): string {
   return `${lockKey(name)}\0seen`
 }
 
+/** The prefix of every fenced value. */
+export const FENCED_PREFIX = 'fenced:'
+
 /** The prefix of every saga's log. */
 export const SAGA_PREFIX = 'saga:'
 
@@ -39,7 +42,7 @@ export function sagaTimerKey(sagaId: string, timerId: string, isBesideLog: boole
 /** Matches the results of `sagaTimerKey`. */
 export const SAGA_TIMER_KEY = /^saga-lease:|^saga:.*\0lease:/s
 
-/** Matches the valid names of a namespace for transactions. */
+/** Matches the valid names of a namespace. They have no colon, so that no namespace's keys start with another's prefix. */
 export const NAMESPACE = /^[\w.{}-]{1,64}$/
 
 /** Returns the prefix of all keys of a namespace. */

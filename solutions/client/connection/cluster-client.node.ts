@@ -23,6 +23,7 @@ import {
   invalid,
   keyOf,
   requireCallOptions,
+  requireDefined,
   requireFunction,
   requireInteger,
   requireKnown,
@@ -101,13 +102,12 @@ export class ClusterClient implements Client {
 
   set(key: Data, value: Data, options: SetOptions = {}): Promise<number | undefined> {
     return this.#call('write', options, ['ifRevision', 'ttlMs', 'useHeadroom'], async (call) => {
-      const { ifRevision, ttlMs, useHeadroom = false } = options
+      const { ttlMs, useHeadroom = false } = options
       if (typeof useHeadroom !== 'boolean')
         throw invalid(`useHeadroom must be a boolean, got ${describeType(useHeadroom)}`)
-      requireInteger(ifRevision, 'ifRevision', 0)
       requireInteger(ttlMs, 'ttlMs', 1)
       const path = `${pathOf(keyOf(key))}${ttlMs === undefined ? '' : `?expiresAfterMs=${ttlMs}`}`
-      const sent = { ...conditionOf(ifRevision), ...(useHeadroom && { headroom: 'true' }) }
+      const sent = { ...conditionOf(requiredRevision(options)), ...(useHeadroom && { headroom: 'true' }) }
       const request = { method: 'PUT', path, headers: sent, body: toBytes(value, 'value') } as const
       const { status, headers } = await this.#requests.write(request, call)
       return status < 300 ? parseRevision(headers) : undefined
@@ -116,8 +116,11 @@ export class ClusterClient implements Client {
 
   delete(key: Data, options: DeleteOptions = {}): Promise<boolean> {
     return this.#call('write', options, ['ifRevision'], async (call) => {
-      requireInteger(options.ifRevision, 'ifRevision', 0)
-      const request = { method: 'DELETE', path: pathOf(keyOf(key)), headers: conditionOf(options.ifRevision) } as const
+      const request = {
+        method: 'DELETE',
+        path: pathOf(keyOf(key)),
+        headers: conditionOf(requiredRevision(options)),
+      } as const
       return (await this.#requests.write(request, call)).status === 204
     })
   }
@@ -286,6 +289,14 @@ export class ClusterClient implements Client {
   #requireOpen(): void {
     if (this.#connection.closing.aborted && !this.#isKeptOpen() && !this.#isLingering) throw closedError()
   }
+}
+
+/** Validates a write's condition. Returns `undefined` if the write has none. */
+function requiredRevision(options: DeleteOptions): number | undefined {
+  const advice = 'write entry?.revision ?? 0 for a key that may be missing, or omit the option to write unconditionally'
+  requireDefined(options, 'ifRevision', advice)
+  requireInteger(options.ifRevision, 'ifRevision', 0)
+  return options.ifRevision
 }
 
 function recordOf(headers: IncomingHeaders): RequestHeaders {

@@ -2,7 +2,7 @@
 import { createSecureContext } from 'node:tls'
 import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
 import type { ConnectOptions, Data, TlsOptions } from '#client/api'
-import { invalid, requireKnown, toBytes } from '#client/arguments'
+import { invalid, requireDefined, requireKnown, requireNonEmpty, toBytes } from '#client/arguments'
 import { parseAddress } from '#key-value-service/address'
 import { checkNodeIdentity, isValidToken, readCredentials } from '#key-value-service/client/credentials.node'
 import type { WatchCredentials } from '#key-value-service/client/watch.node'
@@ -20,12 +20,18 @@ export interface Endpoint {
  * Resolves the options to an endpoint, and reads the credentials folder if one is given. The other options take
  * precedence over the files in that folder.
  */
-export async function resolveEndpoint({ nodes, credentials, token, tls }: ConnectOptions): Promise<Endpoint> {
+export async function resolveEndpoint(options: ConnectOptions): Promise<Endpoint> {
+  const { nodes, credentials, token, tls } = options
+  if (credentials !== undefined) requireNonEmpty(credentials, 'credentials')
   const folder = credentials === undefined ? undefined : await readCredentials(credentials, 'credentials')
   if (token !== undefined && !isValidToken(token))
     throw invalid('token must consist of printable ASCII characters without spaces; check it for a trailing line break')
-  const headers = token === undefined ? (folder?.pass.headers ?? {}) : { authorization: `Bearer ${token}` }
+  const fromFolder = 'token' in options ? undefined : folder?.pass.headers
+  const headers = token === undefined ? (fromFolder ?? {}) : { authorization: `Bearer ${token}` }
   const secure = tls === undefined ? folder?.pass.tls : tlsSettingsOf(tls)
+  if (secure === undefined && 'authorization' in headers)
+    for (const name of ['tls', 'credentials'])
+      requireDefined(options, name, 'give it a value, or omit the option to send the token unencrypted')
   if (nodes !== undefined && !Array.isArray(nodes))
     throw invalid(`nodes must be an array of addresses, got ${JSON.stringify(nodes)}`)
   const listed = () =>

@@ -1,7 +1,7 @@
 /** Converts between the client's types and the JSON of the HTTP API. */
 
 import type { Entry, Guard, Listing, Step, StepResult, Transaction, TransactionResult } from '#client/api'
-import { invalid, keyOf, requireInteger, requireKnown, toBytes } from '#client/arguments'
+import { invalid, keyOf, requireDefined, requireInteger, requireKnown, toBytes } from '#client/arguments'
 import { decodeBytesField } from '#key-value-service/http/json-bytes'
 import { percentDecoded } from '#key-value-service/http/target'
 import { fromBase64, toBase64 } from '#serialization/json/base64'
@@ -28,6 +28,11 @@ export interface EncodedTransaction {
 /** Validates and encodes a transaction. */
 export function encodeTransaction(transaction: Transaction): EncodedTransaction {
   requireKnown(transaction, ['guards', 'steps', 'otherwise'])
+  requireDefined(
+    transaction,
+    'guards',
+    'pass an array of guards, or omit the property to run the steps unconditionally',
+  )
   const { guards = [], steps, otherwise = [] } = transaction
   for (const [name, list] of Object.entries({ guards, steps, otherwise }))
     if (!Array.isArray(list)) throw invalid(`${name} must be an array, got ${typeof list}`)
@@ -85,6 +90,9 @@ interface TransactionJson {
 
 function guardToJson(guard: Guard): object {
   requireKnown(guard, ['key', 'revision', 'exists', 'value'])
+  requireDefined(guard, 'revision', 'in a guard, write entry?.revision ?? 0 for a key that may be missing')
+  requireDefined(guard, 'exists', 'in a guard, write true or false')
+  requireDefined(guard, 'value', 'to require a missing key, write a guard with exists: false')
   const keyBase64 = toBase64(keyOf(guard.key))
   const valueBase64 = 'value' in guard ? toBase64(toBytes(guard.value, 'value')) : undefined
   return { ...guard, key: undefined, value: undefined, keyBase64, valueBase64 }

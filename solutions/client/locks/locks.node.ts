@@ -2,7 +2,7 @@
 
 import { setMaxListeners } from 'node:events'
 import type { BasicClient } from '#client/api'
-import { invalid, requireFunction, requireString } from '#client/arguments'
+import { invalid, requireFunction, requireNonEmpty, requireString } from '#client/arguments'
 import {
   type AbortOptions,
   abortableStore,
@@ -11,6 +11,7 @@ import {
   requireClient,
   requireUnicode,
 } from '#client/client-keys'
+import { FENCED_PREFIX } from '#client/key-formats'
 import { DEFAULT_LEASE_MS } from '#client/leases/lease-timing'
 import { ExpiringLock, type Grant } from '#client/locks/expiring-lock'
 import { type HeldLock, LockHolder } from '#client/locks/held-lock'
@@ -136,7 +137,8 @@ export function distributedLock(client: BasicClient, name: string): DistributedL
 /** Returns the value with this name, which rejects stale fencing tokens. */
 export function fencedValue(client: BasicClient, name: string): FencedValue {
   requireClient(client)
-  const valueName = nameOf(name, 'the name of a fenced value')
+  const what = 'the name of a fenced value'
+  const valueName = nameOf(name, what)
   const open = (token: number, options: AbortOptions) => {
     requireUnicode(valueName)
     if (!(Number.isSafeInteger(token) && token >= 0))
@@ -144,8 +146,15 @@ export function fencedValue(client: BasicClient, name: string): FencedValue {
     return new FencedKey(abortableStore(client, parseAbortOptions(options)), valueName)
   }
   return {
-    read: async (token, options = {}) => open(token, options).read(token),
+    async read(token, options = {}) {
+      const fenced = open(token, options)
+      // A read creates a missing value. Releases before 0.18.0 stored one with the empty name, which stays readable.
+      const isStored = valueName === '' && (await client.get(FENCED_PREFIX, { signal: options.signal })) !== undefined
+      if (!isStored) requireNonEmpty(valueName, what)
+      return fenced.read(token)
+    },
     async write(token, value, options = {}) {
+      requireNonEmpty(valueName, what)
       requireString(value, 'value')
       await open(token, options).write(token, value)
     },
@@ -159,6 +168,7 @@ async function acquire(
   { leaseMs, waitMs, graceMs }: Readonly<Record<'leaseMs' | 'waitMs' | 'graceMs', number>>,
   signal: AbortSignal | undefined,
 ): Promise<Grant | undefined> {
+  requireNonEmpty(name, 'the name of a lock')
   throwIfAborted(signal)
   if (signal) setMaxListeners(0, signal)
   const lock = lockOf(client, name, graceMs)

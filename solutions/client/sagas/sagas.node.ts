@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
 import type { BasicClient, Entry } from '#client/api'
-import { invalid, requireFunction, requireString } from '#client/arguments'
+import { invalid, requireDefined, requireFunction, requireNonEmpty, requireString } from '#client/arguments'
 import {
   type AbortOptions,
   abortableStore,
@@ -57,7 +57,7 @@ export interface SagaStatus {
 /** The options of `listSagas`. */
 export interface ListSagasOptions extends AbortOptions {
   /** Lists only the sagas whose ID starts with this text. */
-  readonly prefix?: string | undefined
+  readonly prefix?: string
 }
 
 /**
@@ -89,6 +89,9 @@ async function orchestrate(
   requireSteps(steps)
   const signal = parseAbortOptions(options)
   throwIfAborted(signal)
+  // Releases before 0.18.0 stored a saga with the empty ID, which must be able to end.
+  const isStoredAndUnfinished = sagaId === '' && (await sagaStatus(client, sagaId, { signal }))?.step !== undefined
+  if (!isStoredAndUnfinished) requireNonEmpty(sagaId, 'the ID of a saga')
   if (signal) setMaxListeners(0, signal)
   const clock = new RealClock()
   const { runners, access } = sharedState(client, RUNNERS, () => ({
@@ -124,6 +127,7 @@ export async function* listSagas(
   options: ListSagasOptions = {},
 ): AsyncGenerator<SagaStatus, void> {
   const signal = parseAbortOptions(options, ['prefix'])
+  requireDefined(options, 'prefix', 'pass the start of the IDs, or omit the option to list all sagas')
   const { prefix = '' } = options
   requireString(prefix, 'prefix')
   const start = SAGA_PREFIX + idOf(client, prefix)

@@ -50,8 +50,8 @@ describe('keys', () => {
   test(
     'a write reports what it did, and a plain set removes a TTL',
     withNode(async (kv) => {
-      const ifRevision = await kv.set('a', '1', { ttlMs: 100 })
-      const next = await kv.set('a', '2', { ifRevision })
+      const ifRevision = Number(await kv.set('a', '1', { ttlMs: 100 }))
+      const next = Number(await kv.set('a', '2', { ifRevision }))
       await setTimeout(200)
       expect([await kv.set('a', '3', { ifRevision }), await kv.delete('a', { ifRevision: 0 })]).toEqual([
         undefined,
