@@ -12,7 +12,7 @@ import { Monitor } from '#minikv-checks/cluster/monitor.node'
 import { list, type Nodes, PeerNetwork } from '#minikv-checks/cluster/network.node'
 import type { ClientOptions } from '#minikv-checks/harness/client.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
-import { SERVER_ARGS } from '#minikv-checks/harness/program.node'
+import { PORT, serverArgs } from '#minikv-checks/harness/program.node'
 import type { Command } from '#minikv-checks/harness/reply'
 import { Inspector } from '#minikv-checks/inspection/inspector.node'
 
@@ -31,10 +31,14 @@ export function clusterIn(lab: Lab): Cluster | undefined {
   return lab.parts.find((part) => part instanceof Cluster)
 }
 
+/** Returns 0 for the node a, 1 for b, and so on. */
+function placeOf(node: string): number {
+  return node.charCodeAt(0) - 'a'.charCodeAt(0)
+}
+
 /** Returns a node's ID and address, as `--peers` and `MEMBER ADD` take them. */
 export function peerOf(node: string): string {
-  const place = node.charCodeAt(0) - 'a'.charCodeAt(0)
-  return `${node}=${node}:${PEER_PORTS.first + (place % PEER_PORTS.count)}`
+  return `${node}=${node}:${PEER_PORTS.first + (placeOf(node) % PEER_PORTS.count)}`
 }
 
 export class Cluster {
@@ -105,7 +109,7 @@ export class Cluster {
     const start = async (node: string) => {
       const peers = this.#peerFlags.get(node) ?? ['--join', '--peers', [...this.members, node].map(peerOf).join()]
       this.#peerFlags.set(node, peers)
-      await this.lab.program(node).start([...SERVER_ARGS, '--id', node, ...peers, ...this.flags])
+      await this.lab.program(node).start([...serverArgs(PORT + placeOf(node)), '--id', node, ...peers, ...this.flags])
       await this.lab.listening(node)
       this.monitor.refresh(node)
     }

@@ -7,7 +7,7 @@
  */
 import type { Nodes } from '#minikv-checks/cluster/network.node'
 import { CLIENT_HOST, type Lab } from '#minikv-checks/harness/lab.node'
-import { type Life, PORT } from '#minikv-checks/harness/program.node'
+import type { Life } from '#minikv-checks/harness/program.node'
 import { encode } from '#minikv-checks/harness/reply'
 import { Broken, type Topic } from '#minikv-checks/harness/story'
 import { type NodeState, readState, type Snapshot } from '#minikv-checks/inspection/node-state'
@@ -157,7 +157,7 @@ export class Monitor {
       return { onBytes: (bytes: Uint8Array) => this.#read(node, view, bytes), onEnd: () => socket.end(), onClose }
     }
     const kernel = this.#lab.world.tcp.kernelOf(CLIENT_HOST)
-    kernel.connect({ host: node, port: PORT }, accept).then(() => this.#poll(node), onClose)
+    kernel.connect({ host: node, port: this.#lab.program(node).port }, accept).then(() => this.#poll(node), onClose)
   }
 
   #read(node: string, view: View, bytes: Uint8Array): void {

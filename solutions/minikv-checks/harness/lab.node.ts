@@ -7,7 +7,7 @@ import { firstViolation } from '#minikv-checks/harness/first-violation'
 import { programLoader } from '#minikv-checks/harness/load.node'
 import { isDataCommand, isRequired, matches } from '#minikv-checks/harness/model'
 import { OutputRecorder } from '#minikv-checks/harness/output-recorder.node'
-import { PORT, Program } from '#minikv-checks/harness/program.node'
+import { Program } from '#minikv-checks/harness/program.node'
 import { type Command, errorCode, isUnanswered, showCommand, showReply } from '#minikv-checks/harness/reply'
 import { Broken, type Topic } from '#minikv-checks/harness/story'
 import type { Sim } from '#sim/api'
@@ -18,7 +18,7 @@ import type { World } from '#sim/world.node'
 /** The host on which a check runs. */
 export const CLIENT_HOST = 'client'
 /** How long a program may take to start listening. */
-export const START_MS_MAX = 5_000
+const START_MS_MAX = 5_000
 
 export class Lab {
   /** For `partition`, `heal`, `pause`, `resume`, `reset`, `skew` and `nowMs`. */
@@ -75,13 +75,13 @@ export class Lab {
 
   /** Opens a connection. Commands may be sent at once. If the host refuses it, they get no reply, and have no effect. */
   connect(host: string = this.program().name, options: ClientOptions = {}): Client {
-    return new Client(this, host, PORT, options)
+    return new Client(this, host, this.program(host).port, options)
   }
 
   /** Waits until the program accepts connections, and fails if it doesn't. */
   async listening(host: string = this.program().name): Promise<void> {
     if (await this.until(() => this.program(host).isListening, START_MS_MAX)) return
-    const seen = `${host} was started with --port ${PORT}, and was not listening ${START_MS_MAX / 1_000} s later.`
+    const seen = `${host} was started with --port ${this.program(host).port}, and was not listening ${START_MS_MAX / 1_000} s later.`
     this.failAbout('responding', 'with --port, the program accepts connections', seen)
   }
 

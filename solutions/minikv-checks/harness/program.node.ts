@@ -12,12 +12,17 @@ import type { HostDisk } from '#sim/api'
 import type { HostProcess } from '#sim/host-process.node'
 import { oneLine } from '#sim/report/message'
 
-/** The port on which clients connect. */
+/** The port on which clients connect, unless a check chooses another. */
 export const PORT = 6401
 /** The folder of every host's own simulated disk. It is the working directory, so a default folder is simulated too. */
 export const DIR: string = process.cwd()
 /** The arguments of a server without peers. */
-export const SERVER_ARGS: readonly string[] = ['--port', String(PORT), '--dir', DIR, '--host', '0.0.0.0']
+export const SERVER_ARGS: readonly string[] = serverArgs(PORT)
+
+/** Returns the arguments of a server that listens on a port. */
+export function serverArgs(port: number): readonly string[] {
+  return ['--port', String(port), '--dir', DIR, '--host', '0.0.0.0']
+}
 
 /** How much of each stream a `Life` keeps. */
 const OUTPUT_BYTES_MAX = 2 ** 24
@@ -72,9 +77,15 @@ export class Program {
     return this.life?.host.os !== undefined
   }
 
-  /** Whether it accepts connections on `PORT`. */
+  /** The `--port` of its latest start. */
+  get port(): number {
+    const at = this.#args?.indexOf('--port') ?? -1
+    return at < 0 ? PORT : Number(this.#args?.[at + 1])
+  }
+
+  /** Whether it accepts connections on its port. */
   get isListening(): boolean {
-    return this.#context.world.tcp.isListening(this.name, PORT)
+    return this.#context.world.tcp.isListening(this.name, this.port)
   }
 
   /** How the latest process ended, unless it runs or a fault ended it. */

@@ -1,4 +1,4 @@
-/** Checkpoint 7d.5: a node joins. The new nodes are d and e. */
+/** Checkpoint 7d.5: a node joins. Most new nodes are d and e. */
 import { lastIndexAt } from '#minikv-checks/cluster/aims.node'
 import { type Cluster, peerOf } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, requireNoResult, requireResults } from '#minikv-checks/cluster/demands.node'
@@ -114,6 +114,20 @@ export const JOINING_CHECKS: readonly Check[] = [
       await serve(cluster, 'INCR', 'x')
       cluster.split([leader, second])
       await requireNoResult(cluster, 'a majority of four members is three', leader, ['SET', 'x', '3'])
+    },
+  }),
+  scenario({
+    name: 'a cluster of one grows to two, and then needs both for a majority',
+    seeds: 1,
+    size: 1,
+    spares: 1,
+    async run(cluster) {
+      await bootWithData(cluster)
+      if (!(await add(cluster, 'b'))) return
+      await requireResults(cluster, EVERY_MEMBER, cluster.members, ['SET', 'z', '1'])
+      const leader = await cluster.leader()
+      cluster.isolate(leader)
+      await requireNoResult(cluster, 'a majority of two members is two', leader, ['SET', 'x', '2'])
     },
   }),
   scenario({ name: "a node that has not been added doesn't campaign", seeds: 2, spares: 1, run: waitToJoin }),

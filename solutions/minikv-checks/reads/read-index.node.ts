@@ -7,6 +7,7 @@ import { bulk, isPreCandidate, offer, ROUND_MS, serve } from '#minikv-checks/clu
 import { list } from '#minikv-checks/cluster/network.node'
 import { requireResult } from '#minikv-checks/cluster/retries.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
+import { TEN } from '#minikv-checks/cluster/two-digits.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { apply, NIL } from '#minikv-checks/harness/model'
 import { type Command, isSuccess, showReply } from '#minikv-checks/harness/reply'
@@ -221,6 +222,20 @@ export const LEADER_READ_CHECKS: readonly Check[] = [
       const [leader] = await bootWithData(cluster)
       cluster.crash('kill', ...cluster.others(leader).slice(0, cluster.nodes.length / 2))
       await requireNoResult(cluster, CONFIRMED, leader, ['GET', 'x'])
+    },
+  }),
+  scenario({
+    name: 'each GET needs its own confirmation, also the tenth',
+    seeds: 1,
+    async run(cluster) {
+      await bootWithData(cluster)
+      for (let count = 0; count <= TEN; count++) {
+        const leader = await cluster.leader()
+        cluster.isolate(leader)
+        await requireNoResult(cluster, CONFIRMED, leader, ['GET', 'x'], ROUND_MS / 4)
+        cluster.heal()
+        await cluster.lab.sleep(ROUND_MS / 2)
+      }
     },
   }),
   scenario({

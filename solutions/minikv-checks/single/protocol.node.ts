@@ -1,8 +1,8 @@
 /** Step 3a: Redis' protocol, for many clients at once. */
 import { sublists } from '#message-passing/simulation/explore'
 import { type Check, inCheckpoints, simulated } from '#minikv-checks/harness/check'
-import { type Lab, START_MS_MAX } from '#minikv-checks/harness/lab.node'
-import { DIR, PORT } from '#minikv-checks/harness/program.node'
+import type { Lab } from '#minikv-checks/harness/lab.node'
+import { DIR, PORT, serverArgs } from '#minikv-checks/harness/program.node'
 import {
   bulkOf,
   type Command,
@@ -83,8 +83,8 @@ async function shakeHands(lab: Lab): Promise<void> {
   lab.expect(promise, ['QUIT'], await client.send('QUIT'), 'OK')
 }
 
-async function ping(lab: Lab): Promise<void> {
-  await lab.program().start()
+async function ping(lab: Lab, port: number): Promise<void> {
+  await lab.program().start(serverArgs(port))
   await lab.listening()
   const [first, second] = [lab.connect(), lab.connect(undefined, { name: 'another' })]
   for (const client of [first, second, first]) await expectEach(lab, client, 'PING gets PONG', commands('PING'))
@@ -103,14 +103,6 @@ async function requireAddress(lab: Lab, flags: readonly string[], wanted: string
       `${flags.length === 0 ? 'Without --host' : `With ${flags.join(' ')}`}, it listens on ${where}. Pass ${wanted} to listen.`,
     )
   }
-}
-
-async function requirePort(lab: Lab, port: number): Promise<void> {
-  const program = lab.program()
-  await program.start(['--port', String(port), '--dir', DIR])
-  if (await lab.until(() => lab.world.tcp.isListening(program.name, port), START_MS_MAX)) return
-  const seen = `It was started with --port ${port}, and was not listening there ${START_MS_MAX / 1_000} s later.`
-  lab.fail('with --port P, the server listens on that port', seen)
 }
 
 /** Concurrent clients, until the power fails right after one of their replies. */
@@ -147,7 +139,11 @@ async function runRounds(lab: Lab, rounds: readonly Round[]): Promise<void> {
 /** The checks of step 3a. */
 export const PROTOCOL_CHECKS: readonly Check[] = inCheckpoints(
   [
-    simulated({ name: 'with --port, the server answers PING on each connection', isExhaustive: true, run: ping }),
+    simulated({
+      name: 'with --port, the server answers PING on each connection',
+      isExhaustive: true,
+      run: (lab) => ping(lab, PORT),
+    }),
     simulated({
       name: 'the server listens only on 127.0.0.1, or on --host',
       isExhaustive: true,
@@ -159,7 +155,7 @@ export const PROTOCOL_CHECKS: readonly Check[] = inCheckpoints(
     simulated({
       name: 'the server listens on whichever port it is given',
       isExhaustive: true,
-      run: (lab) => requirePort(lab, 16_379),
+      run: (lab) => ping(lab, 16_379),
     }),
   ],
   [

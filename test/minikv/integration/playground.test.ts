@@ -124,7 +124,7 @@ describe('a program', () => {
 
   test('that elects no leader gets a notice that the situation was not reached', { tags: 'exhaustive' }, async () => {
     saveMain(
-      "import { createServer } from 'node:net'\ncreateServer((socket) => socket.on('error', () => {})).listen(6401)",
+      "import { createServer } from 'node:net'\ncreateServer((socket) => socket.on('error', () => {})).listen(+process.argv[process.argv.indexOf('--port') + 1])",
     )
     const { notices, flags } = await demo('5b', 'log-repair', 'mine')
     expect(notices).toEqual([

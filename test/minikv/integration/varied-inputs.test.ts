@@ -43,6 +43,14 @@ const MISTAKES: readonly Mistake[] = [
     says: /started with --port 16379, and was not listening/,
   },
   {
+    mistake: 'gives every node the port 6401',
+    step: '5a.1',
+    program: '7e',
+    names: /starts with --id/,
+    edit: ['options.ts', 'parsePort(values.port)', '6401'],
+    says: /b was started with --port 6402, and was not listening/,
+  },
+  {
     mistake: 'dials every peer on its own port',
     step: '5a.2',
     program: '5a',
@@ -138,6 +146,13 @@ const MISTAKES: readonly Mistake[] = [
     step: '7c.1',
     names: /exactly half/,
     edit: HALF_OF_VALUES,
+    says: /a GET waits until a majority/,
+  },
+  {
+    mistake: 'compares the rounds of reads as text',
+    step: '7c.1',
+    names: /also the tenth/,
+    edit: asText('read-queue.ts', 'round', '<=', 'answeredRound'),
     says: /a GET waits until a majority/,
   },
   {
