@@ -29,10 +29,14 @@ test('each shard has its own directory, quota and watches, and one can be full w
   expect(await nodes.http('a PUT /keys/%7Ba%7D', 'x')).toMatchObject([507, { type: '/problems/out-of-memory' }])
   expect(await nodes.redis('HSET b f 1 g 2')).toBe(':2')
   for (const line of ['XADD {b} 5-1 f v', 'XDEL {b} 5-1']) await nodes.redis(line)
-  expect([await nodes.http('a GET /keys/b'), await nodes.http('a GET /keys/%7Bb%7D')]).toEqual([
-    [200, '2'],
-    [200, '5-1'],
-  ])
+  const summaries = [
+    { key: 'b', type: 'hash', value: '2' },
+    { key: '{b}', type: 'stream', value: '5-1' },
+  ]
+  for (const summary of summaries) {
+    const listing = await nodes.http(`a GET /keys?prefix=${encodeURIComponent(summary.key)}`)
+    expect(listing).toMatchObject([200, { keys: [summary] }])
+  }
   expect(await nodes.http('a GET /shards')).toMatchObject([200, { shards: [{ keys: 2 }, { keys: 1 }] }])
   expect(nodes.stdout).toContainEqual(expect.stringMatching(/(?=.*shard 1).*leads/))
 
