@@ -15,9 +15,9 @@ import { ClusterHistory } from '../../.vitepress/theme/figures/cluster/history.t
 import { serverNames } from '../../.vitepress/theme/figures/cluster/setups.ts'
 import { root } from '../../chapters/commands/files/root.ts'
 import { readText } from '../../chapters/commands/files/text-file.ts'
-import { gateRuns } from '../harness/exhaustive.ts'
 
 const SOLUTION = /```ts\n(.*?)```/s.exec(readText(join(root, 'docs/start.md')))?.[1] ?? ''
+const MAJORITY = 'group.length > cluster.length / 2'
 const returning = (expression: string) => `function canDecide(group, cluster) { return ${expression} }`
 
 async function verdictsOn(text: string): Promise<readonly Verdict[]> {
@@ -49,9 +49,14 @@ async function afterTurns(text: string, actions: readonly Action[]) {
 }
 
 describe('the checks', () => {
-  gateRuns().each([
+  test.each([
     ['the page’s solution', SOLUTION],
     ['a tie-breaker', returning("group.length * 2 + (group.includes('a') ? 1 : 0) > cluster.length")],
+    [
+      'a tie-breaker by the last server',
+      returning('group.length * 2 + group.includes(cluster.at(-1)) > cluster.length'),
+    ],
+    ['exactly a majority, which every growing group passes', returning('group.length === (cluster.length >> 1) + 1')],
   ])('accept %s', async (_, text) => {
     expect((await verdictsOn(text)).map(({ isPassed }) => isPassed)).toEqual([true, true, true, true, true])
   })
@@ -62,12 +67,50 @@ describe('the checks', () => {
     ['group.length === cluster.length', '5 servers, with a, b cut off from c, d, e', 'No customer could buy'],
     ["group.includes('a')", '5 servers, of which a and d crash', 'No customer could buy'],
     ['group.length >= 3', '3 servers, with a cut off from b, c', 'No customer could buy'],
+    ["group.includes('b')", '5 servers, of which b and e crash', 'No customer could buy'],
+    [`${MAJORITY} && group.join('') !== 'bdfg'`, '7 servers, with a, c, e cut off from b, d, f, g', 'No customer'],
+    [
+      `${MAJORITY} || ['ad', 'bc'].includes(group.join('')) && cluster.length === 4`,
+      '4 servers, with a, d cut off from b, c',
+      'sold twice',
+    ],
+    [`${MAJORITY} || group.join('') === 'f'`, '6 servers, with a, b, c, d, e cut off from f', 'sold twice'],
+    [
+      `group.length === (cluster.length >> 1) + 1 || group.join('') === 'f'`,
+      '6 servers, with a, b, c, d cut off from f, while e crashes',
+      'sold twice',
+    ],
     ['false', '5 servers, all healthy', 'No customer could buy'],
   ])('reject %s with %s', async (expression, title, outcome) => {
     const failed = (await verdictsOn(returning(expression))).find(({ isPassed }) => !isPassed)
     expect(failed?.scenario.title).toBe(title)
     expect(failed?.sentence).toContain(outcome)
     expect(failed?.calls).toHaveLength(outcome === 'sold twice' ? 2 : 1)
+  })
+
+  test(
+    'accept only the majority, of all rules that weigh five servers with 0, 1 or 2 votes',
+    { tags: 'exhaustive' },
+    async () => {
+      const accepted: string[] = []
+      for (let count = 0; count < 3 ** 5; count++) {
+        const weights = count.toString(3).padStart(5, '0')
+        const weigh = (ids: string) => `${ids}.reduce((sum, id) => sum + Number('${weights}'['abcde'.indexOf(id)]), 0)`
+        const text = returning(`cluster.length === 5 ? ${weigh('group')} > ${weigh('cluster')} / 2 : ${MAJORITY}`)
+        if ((await verdictsOn(text)).every(({ isPassed }) => isPassed)) accepted.push(weights)
+      }
+      // With four heavy servers and a light one, any three have at least 5 of the 9 votes.
+      expect(accepted).toEqual(['11111', '12222', '21222', '22122', '22212', '22221', '22222'])
+    },
+    120_000,
+  )
+
+  test('reject a rule that sells only if the replies arrive in a lucky order', async () => {
+    const rule = `cluster.length === 4 && group.includes('a') ? group.length === 2 : ${MAJORITY}`
+    const failed = (await verdictsOn(returning(rule))).filter(({ isPassed }) => !isPassed)
+    expect(failed).toMatchObject([
+      { sentence: expect.stringContaining('luck'), calls: [expect.stringMatching(/false$/)] },
+    ])
   })
 
   test('show the two calls that sold a seat twice, and the call that refused a sale', async () => {
