@@ -88,22 +88,20 @@ describe('the checks', () => {
     expect(failed?.calls).toHaveLength(outcome === 'sold twice' ? 2 : 1)
   })
 
-  test(
-    'accept only the majority, of all rules that weigh five servers with 0, 1 or 2 votes',
-    { tags: 'exhaustive' },
-    async () => {
-      const accepted: string[] = []
-      for (let count = 0; count < 3 ** 5; count++) {
-        const weights = count.toString(3).padStart(5, '0')
-        const weigh = (ids: string) => `${ids}.reduce((sum, id) => sum + Number('${weights}'['abcde'.indexOf(id)]), 0)`
-        const text = returning(`cluster.length === 5 ? ${weigh('group')} > ${weigh('cluster')} / 2 : ${MAJORITY}`)
-        if ((await verdictsOn(text)).every(({ isPassed }) => isPassed)) accepted.push(weights)
-      }
-      // With four heavy servers and a light one, any three have at least 5 of the 9 votes.
-      expect(accepted).toEqual(['11111', '12222', '21222', '22122', '22212', '22221', '22222'])
-    },
-    120_000,
-  )
+  test('accept weighted votes only if any three of five servers win', {
+    tags: 'exhaustive',
+    timeout: 60_000,
+  }, async () => {
+    const accepted: string[] = []
+    for (let count = 0; count < 3 ** 5; count++) {
+      const weights = count.toString(3).padStart(5, '0')
+      const weigh = (ids: string) => `${ids}.reduce((sum, id) => sum + Number('${weights}'['abcde'.indexOf(id)]), 0)`
+      const text = returning(`cluster.length === 5 ? ${weigh('group')} > ${weigh('cluster')} / 2 : ${MAJORITY}`)
+      if ((await verdictsOn(text)).every(({ isPassed }) => isPassed)) accepted.push(weights)
+    }
+    // With four heavy servers and a light one, any three have at least 5 of the 9 votes.
+    expect(accepted).toEqual(['11111', '12222', '21222', '22122', '22212', '22221', '22222'])
+  })
 
   test('reject a rule that sells only if the replies arrive in a lucky order', async () => {
     const rule = `cluster.length === 4 && group.includes('a') ? group.length === 2 : ${MAJORITY}`
