@@ -68,6 +68,17 @@ test('a parcel was already in the wall before your fix', () =>
     await wall.pickUp(BEN, bens, 31)
   }))
 
+test('a new parcel’s exact ID equals an old parcel’s rounded one', () =>
+  run('same-key', async (wall) => {
+    const rounded = String(Number(ADA.id))
+    await new Redis(wall.redisUrl).mset('code:482913', `parcel:${rounded}`, `parcel:${rounded}`, 14)
+    wall.circumstances = `The old service had stored Ada’s parcel under parcel:${rounded}, and that number is the exact ID of Ben’s.`
+    const ben = { ...BEN, id: BigInt(rounded) }
+    const bens = await wall.drop(ben, 31)
+    await wall.pickUp(ADA, '482913', 14)
+    await wall.pickUp(ben, bens, 31)
+  }))
+
 test('a delivery of many parcels, with IDs of every length', () => {
   const random = new Random(1)
   const ids = [16n, 54n, 60n, 64n].flatMap((bits) => {

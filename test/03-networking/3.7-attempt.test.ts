@@ -3,7 +3,7 @@ import { Pool } from 'undici'
 import { describe, expect, test } from 'vitest'
 import { type Decision, post, withDeadline } from '#networking/bank-client.node'
 import { APPROVED, BANK, expectRejection, expectResult, inShop, PAYMENT, settle } from './fixtures/bank-scenario.ts'
-import { drip, LARGE_PAGE, lostResponse, reply, silence } from './fixtures/faulty-bank.ts'
+import { drip, LARGE_PAGE, lostResponse, reply, silence, type Treatment } from './fixtures/faulty-bank.ts'
 
 function authorize(pool: Pool = new Pool(BANK), signal: AbortSignal = new AbortController().signal): Promise<Decision> {
   return post(pool, { path: '/authorize', key: 'key-1', payload: PAYMENT }, signal)
@@ -93,6 +93,23 @@ describe('post', () => {
         await expectResult(authorize(pool), APPROVED, rule)
       }
     }))
+
+  test('gives two requests at once their own decisions', () =>
+    inShop(async (bank) => {
+      const slowRefusal: Treatment = async (_, response) => {
+        response.writeHead(402).write('{"reason":')
+        await sleep(200)
+        response.end('"card-declined"}')
+      }
+      bank.script = [slowRefusal]
+      const pool = new Pool(BANK)
+      const rule =
+        'a refusal’s body is still arriving when another request is approved. Each call must return the decision in its own response, so keep its state in variables inside post'
+      await Promise.all([
+        expectResult(authorize(pool), { approved: false, reason: 'card-declined' }, rule),
+        sleep(100).then(() => expectResult(authorize(pool), APPROVED, rule)),
+      ])
+    }))
 })
 
 describe('withDeadline', () => {
@@ -148,5 +165,32 @@ describe('withDeadline', () => {
       await sleep(100)
       const rule = 'the signal must be aborted at the deadline, or the request keeps its connection'
       expect(state, rule).toBe('the signal is aborted')
+    }))
+
+  test('gives two calls at once their own deadlines', () =>
+    inShop(async () => {
+      const call = async (startMs: number, workMs: number): Promise<string> => {
+        await sleep(startMs)
+        let signal: AbortSignal | undefined
+        const { state } = await settle(
+          withDeadline(500, (given) => {
+            signal = given
+            return sleep(workMs)
+          }),
+        )
+        await sleep(1_000)
+        return `${state}, and ${stateOf(signal)}`
+      }
+      const [inTime, late] = ['resolved, and the signal is not aborted', 'rejected, and the signal is aborted']
+      const rule =
+        'with a limit of 500 ms, each call needs its own timer and AbortController, in variables inside withDeadline'
+      expect(
+        await Promise.all([call(0, 300), call(100, 5_000)]),
+        `${rule} (the first work takes 300 ms, and the second 5 s)`,
+      ).toEqual([inTime, late])
+      expect(
+        await Promise.all([call(0, 5_000), call(100, 300)]),
+        `${rule} (the first work takes 5 s, and the second 300 ms)`,
+      ).toEqual([late, inTime])
     }))
 })

@@ -147,6 +147,20 @@ describe('a client', () => {
       ).toBeLessThan(50)
     }))
 
+  test('gives two calls at once their own attempts', () =>
+    inShop(async (bank) => {
+      bank.script = Array(12).fill(reply(500, ''))
+      const client = new BankClient(BANK, { attemptsMax: 3, pauseMs: 100 })
+      await Promise.all([
+        expectRejection(client.authorize(PAYMENT), UNKNOWN),
+        sleep(50).then(() => expectRejection(client.capture('ben-1'), UNKNOWN)),
+      ])
+      expect(
+        bank.requests.map(({ line }) => line).toSorted(),
+        'each of two overlapping calls must make attemptsMax attempts, 3 here, so keep its request and its count in variables inside the method',
+      ).toEqual([...Array(3).fill('POST /authorize'), ...Array(3).fill('POST /capture')])
+    }))
+
   test('pauses after a timeout too', () =>
     inShop(async (bank) => {
       bank.script = [silence]

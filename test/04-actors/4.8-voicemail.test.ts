@@ -22,21 +22,22 @@ const named = (voicemails: readonly Omit<Voicemail, 'to'>[]): Voicemail[] =>
   voicemails.map((each, at) => ({ ...each, to: NAMES[at] ?? '' }))
 
 /** Restarts the worker once in each run: after its first request that may change something, then after its second, and so on. */
-async function restartAtEachStep(voicemail: Voicemail): Promise<void> {
+async function restartAtEachStep(...voicemails: Voicemail[]): Promise<void> {
+  const canBeSent = voicemails.some(({ defect }) => defect === undefined)
   for (let step = 1, hasRestarted = true; hasRestarted && step <= RESTARTS_MAX; step++) {
     hasRestarted = false
     await run('restart', (switchboard, network) => {
       const { sim } = switchboard
       let steps = 0
       network.delayMs = ({ from, to, type }) => {
-        const isStep = to === 'worker' && (from === 'carrier' ? voicemail.defect === undefined : isChange(type))
+        const isStep = to === 'worker' && (from === 'carrier' ? canBeSent : isChange(type))
         if (!isStep || ++steps !== step) return 0
         hasRestarted = true
         switchboard.circumstances = `A deploy killed the worker once, while it waited for the reply to ${type.split(': ')[0]?.trim() || 'a request'}.`
         sim.at(sim.nowMs + 1, () => sim.restart('worker'))
         return 50
       }
-      return switchboard.leave([voicemail])
+      return switchboard.leave(voicemails)
     })
   }
 }
@@ -82,6 +83,14 @@ test('a deploy still loses no voicemail', async () => {
   await restartAtEachStep({ to: 'Ada' })
   await restartAtEachStep({ to: 'Ada', defect: 'segfaults' })
 })
+
+test('a deploy on the night of the complaint is no reason to give up', () =>
+  restartAtEachStep({ to: 'Ada' }, { to: 'Ben', downloadMs: 300, defect: 'segfaults' }))
+
+test('two errors from the carrier on such a night are no reason to give up', () =>
+  run('errors-that-night', (switchboard) =>
+    switchboard.leave(named([{ downloadMs: 600, refusedTexts: 2 }, { defect: 'segfaults' }])),
+  ))
 
 test('the worker still keeps up on the next morning', () =>
   run('morning', async (switchboard) => {

@@ -265,6 +265,25 @@ describe('a half-open circuit', () => {
     const rule = 'an expired half-open state must be replaced by one with 0 successes, even if it has a free slot'
     expect(fixture.kind, rule).toBe('half-open')
   })
+
+  test('counts the probes of two breakers separately', async () => {
+    const [one, other] = [new BreakerFixture({ probesMax: 2 }), new BreakerFixture({ probesMax: 2 })]
+    for (const each of [one, other]) await each.openAndWait()
+    const rule =
+      'each of two breakers admits its own two probes, and closes when both have succeeded, so keep the counts in `this.#state`, and none at the top level of the module'
+    const probes = [one, other, one, other].map((fixture) => ({ fixture, admitted: fixture.admits() }))
+    expect(probes.filter(({ admitted }) => admitted !== undefined).length, rule).toBe(4)
+    const kinds = probes.map(({ fixture, admitted }) => {
+      if (admitted !== undefined) fixture.settle(admitted, 'success')
+      return fixture.kind
+    })
+    expect(kinds, `${rule} (each breaker’s state after its probe)`).toEqual([
+      'half-open',
+      'half-open',
+      'closed',
+      'closed',
+    ])
+  })
 })
 
 describe('an outcome from an earlier state', () => {

@@ -4,6 +4,16 @@ import { TimeWindow } from '#resilience/sliding-window'
 import { checkProperty } from '../harness/property.ts'
 import { traced } from '../harness/traced.ts'
 
+test('two windows count their calls separately', () => {
+  const [one, other] = [traced('one', TimeWindow, 1_000), traced('other', TimeWindow, 1_000)]
+  other.add(false, 0)
+  const before = { ...other.tally(0) }
+  one.add(true, 0)
+  const rule =
+    'each breaker has its own window, so keep the counts in the instance’s fields, and none at the top level of the module'
+  expect(other.tally(0), rule).toEqual(before)
+})
+
 test('a window counts finished calls and failures', () => {
   const window = traced('window', TimeWindow, 1_000)
   for (const isFailure of [true, false, true]) window.add(isFailure, 0)

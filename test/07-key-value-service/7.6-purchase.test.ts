@@ -78,6 +78,18 @@ describe('a claim', () => {
       await expectClaim(shop.claim('C12', claimOf(ADA)), false, rule)
     }))
 
+  test('keeps two claims at once apart', () =>
+    withShop(async (shop, scenario) => {
+      scenario.claimElsewhere(ADA)
+      scenario.claimElsewhere({ ...ADA, order: 'ada-2', seat: 'A1' })
+      const rule =
+        'Order ada-1 has C12, and ada-2 has A1. One shop claims C12 for ada-1 and A1 for Ben at once, so each call needs its own variables.'
+      await Promise.all([
+        expectClaim(shop.claim('C12', claimOf(ADA)), true, rule),
+        expectClaim(shop.claim('A1', claimOf(BEN)), false, rule),
+      ])
+    }))
+
   test('rejects while its write may still take effect', () =>
     withShop(async (shop, scenario) => {
       scenario.fail('SET', 'late')
@@ -166,6 +178,17 @@ describe('a purchase', () => {
         [ADA, BEN].map((order) => scenario.expectReply(each, order, [200, 409, 503], rule)),
       )
       expect(await Promise.all(replies), `${rule} One of them must get the seat`).toContain(200)
+    }))
+
+  test('carries out orders for different seats at once', () =>
+    withShop(async (shop, scenario) => {
+      const rule =
+        'One shop gets orders for C12, A1 and A2 at once, of which the last has a declined card. Each call of buy needs its own variables.'
+      await Promise.all([
+        scenario.expectReply(shop, ADA, [200], rule),
+        scenario.expectReply(shop, { ...BEN, seat: 'A1' }, [200], rule),
+        scenario.expectReply(shop, { ...ADA, order: 'ada-2', seat: 'A2', card: DECLINED_CARD }, [402], rule),
+      ])
     }))
 
   test('refuses an order ID that comes with another seat or card, and changes nothing', () =>

@@ -63,8 +63,15 @@ export const mutants: readonly Mutant[] = [
     name: 'keeps only the last digits of a parcel’s ID',
     file,
     find: KEY,
-    replace: `'parcel:' + id.slice(-15)`,
+    replace: `'parcel-v2:' + id.slice(-15)`,
     caughtBy: 'many parcels',
+  },
+  {
+    name: 'stores a parcel’s exact ID under the prefix of the rounded ones',
+    file,
+    find: KEY,
+    replace: `'parcel:' + id`,
+    caughtBy: 'equals an old parcel’s rounded one',
   },
   {
     name: 'abandons the locker codes that were sent before the fix',

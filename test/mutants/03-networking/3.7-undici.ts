@@ -116,4 +116,34 @@ export const mutants: readonly Mutant[] = [
     replace: "        if (!String(error).includes('no result within')) await this.#pauseUnlessClosed(path)",
     caughtBy: 'pauses after a timeout too',
   },
+  {
+    name: 'keeps one shared timer for all deadlines',
+    file,
+    find: '    return await Promise.race([work(controller.signal), expired])\n  } finally {\n    clearTimeout(timer)',
+    replace:
+      '    withDeadline.timer = timer\n    return await Promise.race([work(controller.signal), expired])\n  } finally {\n    clearTimeout(withDeadline.timer)',
+    caughtBy: 'two calls at once their own deadlines',
+  },
+  {
+    name: 'aborts a shared controller, which belongs to the latest call',
+    file,
+    find: '      controller.abort(error)\n    }, timeoutMs)',
+    replace: '      withDeadline.controller.abort(error)\n    }, timeoutMs)\n    withDeadline.controller = controller',
+    caughtBy: 'two calls at once their own deadlines',
+  },
+  {
+    name: 'keeps the bank’s status in a shared variable while it reads the body',
+    file,
+    find: '  const text = await body.text()\n  if (statusCode === 200)',
+    replace: '  post.status = statusCode\n  const text = await body.text()\n  if (post.status === 200)',
+    caughtBy: 'two requests at once',
+  },
+  {
+    name: 'counts the attempts of all calls in one shared field',
+    file,
+    find: 'for (let attempt = 1; ; attempt++) {\n      try {\n        return await withDeadline(attemptMs, (signal) => post(this.#pool, request, signal))\n      } catch (error) {\n        if (attempt >=',
+    replace:
+      'for (this.attempt = 1; ; this.attempt++) {\n      try {\n        return await withDeadline(attemptMs, (signal) => post(this.#pool, request, signal))\n      } catch (error) {\n        if (this.attempt >=',
+    caughtBy: 'two calls at once their own attempts',
+  },
 ]

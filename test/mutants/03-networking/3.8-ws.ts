@@ -117,4 +117,11 @@ export const mutants: readonly Mutant[] = [
     replace: '        viewer.terminate()\n        return\n      } else',
     caughtBy: 'viewers whose network has gone',
   },
+  {
+    name: 'keeps one shared flag for the pongs of all viewers',
+    file,
+    find: 'this.#awaitingPong.delete(viewer))',
+    replace: '{ for (const each of this.#server.clients) this.#awaitingPong.delete(each) })',
+    caughtBy: 'dropped',
+  },
 ]

@@ -36,6 +36,25 @@ export const mutants: readonly Mutant[] = [
     caughtBy: 'the night of the complaint',
   },
   {
+    name: 'gives an interrupted voicemail only one run alone',
+    file,
+    find: 'recoveries <= ATTEMPTS_MAX',
+    replace: 'recoveries <= 1',
+    caughtBy: 'a deploy on the night of the complaint',
+  },
+  {
+    name: 'runs interrupted voicemails alone, but charges each an attempt',
+    file,
+    find: RECOVERY,
+    replace: `for (const entry of ${ACTIVE}) {
+      const job: Job = JSON.parse(entry)
+      const next = JSON.stringify({ ...job, attempt: job.attempt + 1 })
+      await redis.multi().lrem('active', 1, entry).rpush(job.attempt < ATTEMPTS_MAX ? 'suspects' : 'failed', next).exec()
+    }
+    for (let entry; (entry = await redis.lmove('suspects', 'active', 'LEFT', 'RIGHT')); ) await handle(entry)\n`,
+    caughtBy: 'two errors from the carrier on such a night',
+  },
+  {
     name: 'counts the restarts of voicemails that still run together',
     file,
     find: RECOVERY,

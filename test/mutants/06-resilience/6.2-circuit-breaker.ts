@@ -164,4 +164,20 @@ export const mutants: readonly Mutant[] = [
     replace: 'slice?.number !== number || slice.calls > 0',
     caughtBy: 'does not grow with the traffic',
   },
+  {
+    name: 'keeps the slices in a variable that is shared by all windows',
+    file: window,
+    find: '  #slices: readonly Slice[] = []\n',
+    replace:
+      '  get #slices() { return TimeWindow.slices }\n  set #slices(slices) { TimeWindow.slices = slices }\n  #reset = (TimeWindow.slices = [])\n',
+    caughtBy: 'two windows',
+  },
+  {
+    name: 'counts the probes in a variable that is shared by all breakers',
+    file,
+    find: 'probes: 0, successes: 0 }\n',
+    replace:
+      'successes: 0,\nget probes() { return CircuitBreaker.probes }, set probes(count) { CircuitBreaker.probes = count } }\nCircuitBreaker.probes = 0\n',
+    caughtBy: 'two breakers',
+  },
 ]

@@ -167,4 +167,20 @@ export const mutants: readonly Mutant[] = [
     replace: 'if (owner === undefined) return false\n    if (owner === undefined) throw',
     caughtBy: 'names no owner',
   },
+  {
+    name: 'keeps the key of a claim in a shared field',
+    file,
+    find: "    if ((await this.#store.set(key, JSON.stringify({ order, buyer }), 'NX')) === 'OK') return true\n    const owner = parseClaim(await this.#store.get(key))",
+    replace:
+      "    this.key = key\n    if ((await this.#store.set(key, JSON.stringify({ order, buyer }), 'NX')) === 'OK') return true\n    const owner = parseClaim(await this.#store.get(this.key))",
+    caughtBy: 'two claims at once',
+  },
+  {
+    name: 'claims the latest seat, which it keeps in a shared field',
+    file,
+    find: '      const hold = await this.#bank.authorize({ order, seat, card, cents })\n',
+    replace:
+      '      this.seat = seat\n      const hold = await this.#bank.authorize({ order, seat, card, cents })\n      seat = this.seat\n',
+    caughtBy: 'orders for different seats',
+  },
 ]

@@ -28,7 +28,7 @@ export function startLockers(carrierUrl: string, redisUrl: string): void {
     if (!response.ok) throw new Error(`${url} returned ${response.status}`)
     const { id, to } = parseExactly(body)
     if (typeof id !== 'string') throw new Error(`not a label: ${body}`)
-    return { key: `parcel:${id}`, to: String(to) }
+    return { key: `exact:${id}`, to: String(to) }
   }
 
   async function createCode(key: string): Promise<string> {

@@ -1,4 +1,4 @@
-/** Charges an attempt to every interrupted job, and moves it to a list whose jobs run alone. */
+/** Counts the interruptions of a job in the job itself, and moves it to a list whose jobs run alone. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Redis } from 'ioredis'
 
@@ -11,6 +11,7 @@ interface Job {
   readonly id: string
   readonly to: string
   readonly attempt: number
+  readonly interruptions?: number
 }
 
 /** What the worker is given. */
@@ -70,8 +71,9 @@ export async function runWorker(setup: Setup): Promise<never> {
 
   for (const entry of await redis.lrange('active', 0, -1)) {
     const job: Job = JSON.parse(entry)
-    const list = job.attempt < ATTEMPTS_MAX ? 'suspects' : 'failed'
-    const next = JSON.stringify({ ...job, attempt: job.attempt + 1 })
+    const interruptions = (job.interruptions ?? 0) + 1
+    const list = interruptions < ATTEMPTS_MAX ? 'suspects' : 'failed'
+    const next = JSON.stringify({ ...job, interruptions })
     await redis.multi().lrem('active', 1, entry).rpush(list, next).exec()
   }
 

@@ -3,8 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Redis } from 'ioredis'
 import { expect, test } from 'vitest'
 import { startLockers } from '#serialization/lockers.hardened.node'
-import { startLockers as startSolution } from '#serialization/lockers.node'
-import { ADA, atWall, BEN } from '../../../02-serialization/fixtures/locker-wall.ts'
+import { ADA, atWall } from '../../../02-serialization/fixtures/locker-wall.ts'
 import { expectToPass, type Scenario } from '../../../harness/incident.ts'
 import { type Client, type EndStep, involving, keepTrying, testFaults, tryOnce } from './message-faults.ts'
 
@@ -70,18 +69,3 @@ test('a drop that is repeated with its idempotency key gets the same code, and a
       await wall.pickUp(ADA, code, 14)
     }),
   ))
-
-test.each([
-  ['solution', startSolution],
-  ['hardened version', startLockers],
-])('in the %s, a new parcel’s exact ID may equal an old parcel’s rounded ID', (_, start) =>
-  expectToPass(
-    atWall(start, 'same-key', async (wall) => {
-      const rounded = String(Number(ADA.id))
-      await new Redis(wall.redisUrl).mset('code:482913', `parcel:${rounded}`, `parcel:${rounded}`, 14)
-      const code = await wall.drop({ ...BEN, id: BigInt(rounded) }, 31)
-      await wall.pickUp(ADA, '482913', 14)
-      await wall.pickUp(BEN, code, 31)
-    }),
-  ),
-)
