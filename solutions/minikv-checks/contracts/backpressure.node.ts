@@ -1,4 +1,5 @@
 /** The direct check of `connection.ts` in step 4b: clients that don't read. */
+
 import {
   type Context,
   contract,
@@ -14,6 +15,7 @@ import type { Contract, Mistake } from '#minikv-checks/contracts/contract'
 import { range } from '#minikv-checks/contracts/inputs'
 import { SETTLE_MS, until } from '#minikv-checks/contracts/loopback.node'
 import type { ServedConnection } from '#minikv-checks/contracts/served-connection.node'
+import { betweenCalls } from '#minikv-checks/contracts/shared-state.node'
 
 /** Leaves room for the buffers of a few streams. */
 const BUFFERED_BYTES_MAX = 512 * KIB
@@ -29,13 +31,17 @@ const LEAK: Mistake = {
 }
 
 /** Once the client reads, the pieces continue for as long as `continues` holds. */
-async function fill({ serve, waits }: Context<'4b'>, continues = () => false): Promise<ServedConnection> {
+async function fill(
+  { serve, waits }: Context<'4b'>,
+  continues = () => false,
+  name?: string,
+): Promise<ServedConnection> {
   const served = await serve(async function* (_, self) {
     if (self.begun > 1) return
     const isWanted = () => self.client.isPaused() || continues()
     yield* self.flood(LARGE_PIECE_BYTES, () => isWanted() && self.unsentBytes < BUFFERED_BYTES_MAX)
     yield* ['one', 'two']
-  })
+  }, name)
   served.client.pause().write('GET')
   await served.filled()
   const seen = `it still asked for pieces when ${BUFFERED_BYTES_MAX / KIB} KiB were waiting in the server's memory`
@@ -147,9 +153,39 @@ async function checkClosingWhileFull(context: Context<'4b'>): Promise<void> {
   }
 }
 
+/** Each connection waits for its own client, and for no other. */
+async function checkTwoFull(context: Context<'4b'>): Promise<void> {
+  const { probe } = context
+  const [waits, resumes] = [betweenCalls(context.waits), betweenCalls(context.resumes)]
+  for (const isOlderFirst of [true, false]) {
+    probe.begin(
+      NAME,
+      `on each of two connections, ${NOT_READING}. When both sockets are full, client ${isOlderFirst ? 1 : 2} reads, and later the other`,
+    )
+    const older = await fill(context, undefined, 'client 1')
+    const newer = await fill({ ...context, waits }, undefined, 'client 2')
+    const [first, second] = isOlderFirst ? [older, newer] : [newer, older]
+    const unsentBytesMax = Math.max(second.unsentBytes, LARGE_PIECE_BYTES)
+    first.client.resume()
+    await first.expectAllPieces(resumes)
+    waits(
+      second.unsentBytes <= unsentBytesMax,
+      `keep waiting for ${second.name}, whose socket is still full`,
+      `it asked for more pieces for ${second.name}`,
+    )
+    second.client.resume()
+    await second.expectAllPieces(resumes)
+    for (const served of [first, second]) {
+      served.client.end()
+      await served.outcome()
+    }
+  }
+}
+
 /** The check of a connection's waits. */
 export const BACKPRESSURE_CONTRACT: Contract = contract('4b', { allowHalfOpen: true }, [
   checkWaiting,
   checkManyChunks,
   checkClosingWhileFull,
+  checkTwoFull,
 ])

@@ -1,4 +1,5 @@
 /** The direct checks of `connection.ts` in stage 3: clients that hurry, idle or leave. */
+
 import {
   type Context,
   contract,
@@ -15,6 +16,7 @@ import { product, range } from '#minikv-checks/contracts/inputs'
 import { SETTLE_MS, until } from '#minikv-checks/contracts/loopback.node'
 import { show } from '#minikv-checks/contracts/probe.node'
 import { DESTROYED, type ServedConnection } from '#minikv-checks/contracts/served-connection.node'
+import { betweenCalls } from '#minikv-checks/contracts/shared-state.node'
 
 /** Three of these stay below a socket's high-water mark, so even code that waits for 'drain' leaves them unsent. */
 const SMALL_PIECE_BYTES = 4 * KIB
@@ -247,8 +249,43 @@ async function checkErrors(context: Context<'3b.3'>): Promise<void> {
   }
 }
 
+/** What ends one connection must not end another. */
+async function checkNeighbour(context: Context<'3b.3'>): Promise<void> {
+  const { probe, serve, ends, survivesReset } = context
+  const closes: Ending = ['the client closes its sending side', ({ client }) => client.end()]
+  for (const [[ending, happen], isOlder] of product([closes, RESET], [true, false])) {
+    probe.begin(
+      NAME,
+      `two clients are connected. On the ${isOlder ? 'older' : 'newer'} connection, ${ending}. The other client is waiting for its reply to 'GET', and then sends 'GET' again`,
+    )
+    const disk = gate()
+    async function* respond(): AsyncIterable<string> {
+      await disk.opened
+      yield 'OK'
+    }
+    const connect = (leaves: boolean) => serve(respond, leaves ? 'the client that leaves' : 'the other client')
+    const [older, newer] = [await connect(isOlder), await connect(!isOlder)]
+    const [leaving, staying] = isOlder ? [older, newer] : [newer, older]
+    const demand = betweenCalls(happen === closes[1] ? ends : survivesReset)
+    staying.client.write('GET')
+    await until(probe, () => staying.begun > 0)
+    happen(leaving)
+    await leaving.expectResolved(demand)
+    disk.open()
+    await staying.expectBytes(demand, 'OK')
+    staying.client.write('GET')
+    await staying.expectBytes(demand, 'OKOK')
+    demand(
+      staying.call.state === 'pending',
+      "keep the other client's promise pending, because that client is still connected",
+    )
+    staying.client.end()
+    await staying.expectResolved(demand)
+  }
+}
+
 /** The checks of a connection's loop. */
 export const CONNECTION_CONTRACTS: readonly Contract[] = [
   contract('3a.1', { allowHalfOpen: false }, [checkOrder, checkClosing, checkQuitWhileFull, checkLongInput]),
-  contract('3b.3', { allowHalfOpen: true }, [checkHalfClose, checkErrors]),
+  contract('3b.3', { allowHalfOpen: true }, [checkHalfClose, checkErrors, checkNeighbour]),
 ]

@@ -5,6 +5,7 @@ import { type Contract, contractsOf, type Demand } from '#minikv-checks/contract
 import { fieldsOf } from '#minikv-checks/contracts/fields.node'
 import { product, range, subsets } from '#minikv-checks/contracts/inputs'
 import { type Probe, show } from '#minikv-checks/contracts/probe.node'
+import { betweenInstances, checkTwoInstances } from '#minikv-checks/contracts/shared-state.node'
 import { countOf, listOf } from '#minikv-checks/contracts/wording'
 
 const STREAM = 'a\r\n\n\xe9\rb\n'
@@ -66,6 +67,20 @@ async function checkLongStream(
 export const FRAMES_CONTRACT: Contract = contractsOf<typeof Framing>('frames.ts')(
   '3a.3',
   async (probe, { Frames }, { anySplit, wholePieces, waits, counts }) => {
+    const apart = betweenInstances(
+      anySplit,
+      "Each connection has its own Frames, so one client's bytes would end up in another's command.",
+    )
+    const input = "push('a'), takeLine(), push('b\\ncd'), takeLine(), take(1), length"
+    checkTwoInstances(probe, 'Frames.push', input, apart, function* () {
+      const frames = new Frames()
+      yield void frames.push('a')
+      yield frames.takeLine()
+      yield void frames.push('b\ncd')
+      yield frames.takeLine()
+      yield frames.take(1)
+      yield frames.length
+    })
     for (const [cuts, parser] of product(subsets(range(1, STREAM.length - 1)), PARSERS)) {
       const chunks = [0, ...cuts].map((start, at) => STREAM.slice(start, cuts[at]))
       probe.begin(

@@ -18,6 +18,7 @@ import {
 import { product, range, sequences } from '#minikv-checks/contracts/inputs'
 import { type Probe, show } from '#minikv-checks/contracts/probe.node'
 import { COMMIT_MISTAKES } from '#minikv-checks/contracts/raft-mistakes'
+import { betweenInstances, checkTwoInstances } from '#minikv-checks/contracts/shared-state.node'
 import { countOf } from '#minikv-checks/contracts/wording'
 
 const LAST_INDEX = 3
@@ -225,6 +226,16 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
 
   reads('7c.1', (probe, { ReadQueue }, demands) => {
     const { rises, laterRound, promptly } = demands
+    const apart = betweenInstances(
+      promptly,
+      'A node gets a new queue each time that it becomes the leader, which must not continue with the reads and rounds of an earlier term.',
+    )
+    checkTwoInstances(probe, 'ReadQueue.add', 'round, add(read 1), takeConfirmed(round)', apart, function* () {
+      const queue = new ReadQueue()
+      yield queue.round
+      yield void queue.add(readOf('read 1'))
+      yield queue.takeConfirmed(queue.round, new FakeLog([1, TERM], 2)).map(({ request }) => request.id)
+    })
     const runs = [
       ...product([[1, TERM]], sequences(TURNS, 1, 3), [2, 0]),
       ...product([[9, 10]], sequences(TURNS, 1), [1]),

@@ -1,11 +1,13 @@
 /** The direct check of `pipeline.ts`: every short mix of commands and ready replies. */
+
 import { isDeepStrictEqual } from 'node:util'
 import type { Command } from '#minikv/command'
 import type * as Pipeline from '#minikv/pipeline'
 import type { Reply } from '#minikv/reply'
-import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
+import { type Contract, contractsOf, type Demand } from '#minikv-checks/contracts/contract'
 import { range, sequences } from '#minikv-checks/contracts/inputs'
-import { show } from '#minikv-checks/contracts/probe.node'
+import { type Probe, show } from '#minikv-checks/contracts/probe.node'
+import { betweenCalls } from '#minikv-checks/contracts/shared-state.node'
 
 type Item = Command | Reply
 
@@ -28,6 +30,45 @@ function list(items: unknown): string {
   )
   const rest = items.length > shown.length ? `, and ${(items.length - shown.length).toLocaleString('en')} more` : ''
   return `[${shown.join(', ')}${rest}]`
+}
+
+/** Each connection has its own pipeline in progress, and either may get its replies first. */
+async function checkOverlap(
+  probe: Probe,
+  executePipeline: typeof Pipeline.executePipeline,
+  inPlace: Demand,
+): Promise<void> {
+  const [one, other] = [
+    [INCR, PONG],
+    [PONG, INCR, INCR],
+  ]
+  for (const firstMs of [5, 20]) {
+    probe.begin(
+      'executePipeline',
+      `two calls at once, with the items ${list(one)} and ${list(other)}. execute takes ${firstMs} ms for the first, and 10 ms for the second`,
+    )
+    const start = (name: string, items: readonly Item[], executeMs: number, replies: readonly Reply[]) => {
+      const execute = () => probe.sleep(executeMs).then(() => [...replies])
+      return probe.watch(
+        () =>
+          executePipeline(
+            items.map((item) => ({ ...item })),
+            execute,
+          ),
+        name,
+      )
+    }
+    const calls = [
+      [start('the first call', one, firstMs, [replyAt(0)]), [replyAt(0), PONG]],
+      [start('the second call', other, 10, [replyAt(1), replyAt(2)]), [PONG, replyAt(1), replyAt(2)]],
+    ] as const
+    await probe.outcome(async () => void (await Promise.all(calls.map(([{ done }]) => done))))
+    for (const [at, [{ value }, expected]] of calls.entries())
+      betweenCalls(inPlace)(
+        isDeepStrictEqual(value, expected),
+        `resolve the ${at === 0 ? 'first' : 'second'} call to ${list(expected)}`,
+      )
+  }
 }
 
 /** The check of `executePipeline`. */
@@ -66,6 +107,7 @@ export const PIPELINE_CONTRACT: Contract = contractsOf<typeof Pipeline>('pipelin
         () => `the result was ${list(result)}`,
       )
     }
+    await checkOverlap(probe, executePipeline, inPlace)
 
     probe.begin('executePipeline', 'the command INCR a, for which execute rejects with a TypeError')
     const bug = new TypeError('a typo in the server')

@@ -1,10 +1,12 @@
 /** The direct check of `reconnector.ts`: peers that refuse, close, fall silent, or stay healthy. */
+
 import { Socket } from 'node:net'
 import type * as Reconnecting from '#minikv/reconnector'
 import { type Contract, contractsOf, type Demands } from '#minikv-checks/contracts/contract'
 import { product } from '#minikv-checks/contracts/inputs'
 import { Loopback, SETTLE_MS, until } from '#minikv-checks/contracts/loopback.node'
 import type { Probe } from '#minikv-checks/contracts/probe.node'
+import { betweenInstances } from '#minikv-checks/contracts/shared-state.node'
 
 const NAME = 'Reconnector.socket'
 const KEEPALIVE_MS = 400
@@ -14,6 +16,8 @@ const SILENCE_MS = { least: 1_000, most: 2_200 } as const
 const REFUSALS = 12
 const OWN_WRITES =
   ', as it does when the link sends nothing. Each write restarts the timer of socket.setTimeout, so use a timer that only incoming data restarts'
+const ONE_FOR_EACH_PEER =
+  'Each peer has its own Reconnector, so one peer would get the messages for another, or be taken for alive because another is.'
 const ONLY_DESTROY =
   '. Only destroy() always closes it at once: end() waits for the peer, and resetAndDestroy() for the connection to open'
 
@@ -160,16 +164,37 @@ class FakeLink {
   }
 }
 
+/** Comes first, because a socket that all instances share would fail the other cases for no visible reason. */
+function checkOwnSocket({ probe, module, loopback, onDemand }: Context): void {
+  probe.begin(NAME, 'two links, to different peers, each call socket() for the first time')
+  const sockets = [unreachable(loopback), unreachable(loopback)].map((socket) => socket.on('error', () => {}))
+  const reconnectors = sockets.map((socket) => new module.Reconnector(() => socket))
+  const [first, second] = reconnectors.map((reconnector) => reconnector.socket())
+  betweenInstances(onDemand, ONE_FOR_EACH_PEER)(
+    first !== sockets[1] && (first !== sockets[0] || second === sockets[1]),
+    'give each link the socket from its own connect',
+    'a link did not get the socket to its own peer',
+  )
+  for (const socket of sockets) socket.destroy()
+}
+
 /** The check of `Reconnector`. */
 export const RECONNECTOR_CONTRACT: Contract = contractsOf<typeof Reconnecting>('reconnector.ts')(
   '5a.3',
   (probe, module, demands) =>
     Loopback.run({ allowHalfOpen: false }, async (loopback) => {
       const { keeps, detectsSilence } = demands
-      const startLink = (...peers: Peer[]) => new FakeLink({ ...demands, probe, module, loopback }, peers)
+      const context = { ...demands, probe, module, loopback }
+      const startLink = async (...peers: Peer[]) => {
+        await probe.sleep(PAUSE_MS.most) // the previous link comes to rest, so that only the last case has two
+        return new FakeLink(context, peers)
+      }
+
+      checkOwnSocket(context)
 
       probe.begin(NAME, 'the link calls socket() twice, while the first connection is still being opened')
-      startLink().send()
+      const opening = await startLink()
+      opening.send()
       await probe.sleep(SETTLE_MS)
 
       for (const [[behaviour, peer], isSending] of product(CLOSING, [false, true])) {
@@ -177,29 +202,15 @@ export const RECONNECTOR_CONTRACT: Contract = contractsOf<typeof Reconnecting>('
           NAME,
           `the peer ${behaviour}. ${isSending ? traffic(true) : `The link calls socket() again ${PAUSE_MS.most} ms later`}`,
         )
-        await startLink(peer).expectReplacement(1, isSending)
+        const link = await startLink(peer)
+        await link.expectReplacement(1, isSending)
       }
-
-      // The refusal exposes a timer that outlives its socket, and destroys the next one.
-      probe.begin(
-        NAME,
-        `the peer refuses one connection. It accepts the next, and sends a byte on it every ${KEEPALIVE_MS} ms`,
-      )
-      const recovered = startLink(refusing, healthy)
-      await recovered.expectReplacement(1, false)
-      await Promise.all([probe.sleep(2 * SILENCE_MS.most), probe.stall()])
-      keeps(
-        !recovered.hasClosed(2),
-        'keep that connection, because the peer is not silent',
-        `it closed the second socket after ${recovered.lifetimeMs(2)} ms`,
-      )
-      recovered.send()
 
       for (const [behaviour, peer, isSending, advice] of SILENT) {
         probe.begin(NAME, `the peer ${behaviour}. ${traffic(isSending)}`)
         // With two in a row, the replacement needs a timer too.
         const peers = peer === unreachable ? [peer, peer] : [peer]
-        const link = startLink(...peers)
+        const link = await startLink(...peers)
         for (let number = 1; number <= peers.length; number++) {
           const expected = 'destroy the socket after about 1,500 ms of silence'
           const isClosed = await link.wait(isSending, () => link.hasClosed(number), SILENCE_MS.most)
@@ -218,7 +229,41 @@ export const RECONNECTOR_CONTRACT: Contract = contractsOf<typeof Reconnecting>('
       }
 
       probe.begin(NAME, `the peer refuses ${REFUSALS} connections in a row. ${traffic(true)}`)
-      const refused = startLink()
+      const refused = await startLink()
       for (let number = 1; number <= REFUSALS; number++) await refused.expectReplacement(number, true)
+
+      // The refusal exposes a timer that outlives its socket, and destroys the next one.
+      probe.begin(
+        NAME,
+        `the peer refuses one connection. It accepts the next, and sends a byte on it every ${KEEPALIVE_MS} ms`,
+      )
+      const recovered = await startLink(refusing, healthy)
+      await recovered.expectReplacement(1, false)
+      await Promise.all([probe.sleep(2 * SILENCE_MS.most), probe.stall()])
+      keeps(
+        !recovered.hasClosed(2),
+        'keep that connection, because the peer is not silent',
+        `it closed the second socket after ${recovered.lifetimeMs(2)} ms`,
+      )
+      recovered.send()
+
+      probe.begin(
+        NAME,
+        `two links. The first one's peer sends a byte every ${KEEPALIVE_MS} ms, and the second one's sends nothing`,
+      )
+      const silent = await startLink(accepting(() => {}))
+      const isClosed = await silent.wait(false, () => silent.hasClosed(1), SILENCE_MS.most)
+      await probe.sleep(SILENCE_MS.most)
+      betweenInstances(keeps, ONE_FOR_EACH_PEER)(
+        !recovered.hasClosed(2),
+        "keep the first link's connection",
+        'it closed that connection',
+      )
+      betweenInstances(detectsSilence, ONE_FOR_EACH_PEER)(
+        isClosed,
+        "destroy the second link's socket after about 1,500 ms of silence",
+        'that socket stayed open',
+      )
+      recovered.send()
     }),
 )

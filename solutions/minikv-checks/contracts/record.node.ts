@@ -7,6 +7,7 @@ import { type Contract, contractsOf, type Demand } from '#minikv-checks/contract
 import { range } from '#minikv-checks/contracts/inputs'
 import { type Probe, show, type Text } from '#minikv-checks/contracts/probe.node'
 import { PROBED_VERSION } from '#minikv-checks/contracts/program.node'
+import { betweenCalls } from '#minikv-checks/contracts/shared-state.node'
 import { countOf } from '#minikv-checks/contracts/wording'
 
 const HEADER_BYTES = 13
@@ -172,6 +173,13 @@ function andZeros(count: number): string {
 export const RECORD_CONTRACTS: readonly Contract[] = [
   contract('2a.2', (probe, module, { exactBytes, decodes, noticesDamage, versions }) => {
     for (const value of VALUES) checkEncoding(probe, module, exactBytes, value)
+    probe.begin('encodeRecord', "the value 'first', and then 'other', before the first record has been written")
+    const [first] = ['first', 'other'].map((value) => module.encodeRecord(value))
+    betweenCalls(exactBytes)(
+      first?.equals(recordOf('first')) === true,
+      'return a new Buffer each time',
+      "the first call's bytes changed during the second call",
+    )
     const decoder = new Decoder(probe, module, 'decodeRecords')
     for (const value of VALUES)
       decoder.expectValues(

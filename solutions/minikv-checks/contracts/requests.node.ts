@@ -11,6 +11,7 @@ import { type Contract, contractsOf, type Demands } from '#minikv-checks/contrac
 import { product, range, sequences } from '#minikv-checks/contracts/inputs'
 import { NOTHING, type Probe, show } from '#minikv-checks/contracts/probe.node'
 import { areErrors } from '#minikv-checks/contracts/replies'
+import { betweenCalls } from '#minikv-checks/contracts/shared-state.node'
 import { countOf, listOf, spanOf } from '#minikv-checks/contracts/wording'
 
 const ENDINGS = ['resolves', 'rejects'] as const
@@ -31,6 +32,81 @@ function newSession(): Session {
 
 function showSession({ oldest, applied }: Session): string {
   return `session.oldest is ${oldest}, and session.applied ${applied.size === 0 ? 'is empty' : `holds the ${applied.size === 1 ? 'number' : 'numbers'} ${listOf([...applied])}`}`
+}
+
+function countTimers({ life }: Probe): number {
+  return [...life.host.handles].filter((isActive) => isActive()).length
+}
+
+/** Every waiting request has its own call, and either call may end first, in either way. */
+async function checkTwoDeadlines(
+  probe: Probe,
+  withTimeout: typeof Deadline.withTimeout,
+  { settles, clearsTimer }: Pick<Demands<'6a.1'>, 'settles' | 'clearsTimer'>,
+): Promise<void> {
+  const durationsMs = [30, 60, 3 * TIMEOUT_MS]
+  for (const worksMs of product(durationsMs, durationsMs)) {
+    probe.begin(
+      'withTimeout',
+      `two calls, 10 ms apart, each with a limit of ${TIMEOUT_MS} ms. The work of call 1 resolves to 1 after ${worksMs[0]} ms, and that of call 2 to 2 after ${worksMs[1]} ms`,
+    )
+    const timers = countTimers(probe)
+    const calls = worksMs.map(async (workMs, at) => {
+      await probe.sleep(10 * at)
+      const call = probe.watch(
+        () =>
+          withTimeout(
+            probe.sleep(workMs).then(() => at + 1),
+            TIMEOUT_MS,
+          ),
+        `call ${at + 1}`,
+      )
+      const [dueMs, value] = workMs < TIMEOUT_MS ? [workMs, at + 1] : [TIMEOUT_MS, undefined]
+      await probe.sleep(dueMs - 3)
+      const isEarly = call.state !== 'pending'
+      await probe.sleep(6)
+      const isRight = !isEarly && call.state === 'resolved' && call.value === value
+      const seen = call.state === 'pending' ? `call ${at + 1} was still waiting after ${dueMs} ms` : undefined
+      return {
+        isRight,
+        expected: `resolve call ${at + 1} to ${value}, ${dueMs} ms after it began`,
+        seen: isEarly ? `call ${at + 1} ended too early` : seen,
+      }
+    })
+    for (const { isRight, expected, seen } of await Promise.all(calls)) betweenCalls(settles)(isRight, expected, seen)
+    const lateWorks = worksMs.filter((workMs) => workMs > TIMEOUT_MS).length
+    betweenCalls(clearsTimer)(
+      countTimers(probe) <= timers + lateWorks,
+      'clear the timers of both calls',
+      'a timer is still set',
+    )
+    await probe.sleep(3 * TIMEOUT_MS)
+  }
+}
+
+/** A request that ends frees its own place, and no other. */
+async function checkStaggered(
+  probe: Probe,
+  shedder: Shedding.LoadShedder,
+  { admits, refuses, frees }: Demands<'6a.2'>,
+): Promise<void> {
+  probe.begin(
+    'LoadShedder.admit',
+    'the limit is 2. Request 1 takes 100 ms, and request 2 takes 10 ms. After 50 ms, requests 3 and 4 arrive',
+  )
+  const repliesTo = (id: number): Reply[] => [{ type: 'bulk', value: `reply ${id}` }]
+  const admit = (id: number, runMs: number) => {
+    const run = () => probe.sleep(runMs).then(() => repliesTo(id))
+    return probe.watch(() => shedder.admit([{ name: 'GET', key: 'n' }], run), `request ${id}`)
+  }
+  const earlier = [admit(1, 100), admit(2, 10)]
+  await probe.sleep(50)
+  const [third, fourth] = [admit(3, 10), admit(4, 10)]
+  await probe.sleep(100)
+  frees(!areErrors(third.value, 1, 'NOTDONE'), 'run request 3, in the place that request 2 has freed')
+  refuses(areErrors(fourth.value, 1, 'NOTDONE'), 'refuse request 4, because requests 1 and 3 hold the two places')
+  for (const [at, { value }] of [...earlier, third].entries())
+    admits(isDeepStrictEqual(value, repliesTo(at + 1)), `resolve request ${at + 1} to the replies of its own run()`)
 }
 
 async function checkSlowRequest(
@@ -55,11 +131,9 @@ async function checkSlowRequest(
 /** The checks of a request's deadline, its admission and its copies. */
 export const REQUEST_CONTRACTS: readonly Contract[] = [
   deadline('6a.1', async (probe, { withTimeout }, { settles, clearsTimer, ignoresLate }) => {
-    const { handles, events } = probe.life.host
-    const countTimers = () => [...handles].filter((isActive) => isActive()).length
     const error = new Error('the work failed')
     let isUnhandled = false
-    events.on('unhandledRejection', () => {
+    probe.life.host.events.on('unhandledRejection', () => {
       isUnhandled = true
     })
     for (const [ending, workMs] of product(ENDINGS, [0, TIMEOUT_MS - 10, TIMEOUT_MS + 10])) {
@@ -67,7 +141,7 @@ export const REQUEST_CONTRACTS: readonly Contract[] = [
         'withTimeout',
         `work that ${ending === 'resolves' ? 'resolves to 0' : ending} after ${workMs} ms, and a limit of ${TIMEOUT_MS} ms`,
       )
-      const [timers, startMs] = [countTimers(), performance.now()]
+      const [timers, startMs] = [countTimers(probe), performance.now()]
       const work = probe.sleep(workMs).then(() => (ending === 'resolves' ? 0 : Promise.reject(error)))
       const outcome = await probe.outcome(() => withTimeout(work, TIMEOUT_MS))
       const tookMs = Math.round(performance.now() - startMs)
@@ -85,7 +159,7 @@ export const REQUEST_CONTRACTS: readonly Contract[] = [
         )
       await probe.sleep(0)
       clearsTimer(
-        countTimers() <= timers + Number(isLate),
+        countTimers(probe) <= timers + Number(isLate),
         `clear its timer when the work ${ending}`,
         'a timer is still set',
       )
@@ -96,6 +170,7 @@ export const REQUEST_CONTRACTS: readonly Contract[] = [
         'a promise rejected without a handler',
       )
     }
+    await checkTwoDeadlines(probe, withTimeout, { settles, clearsTimer })
   }),
 
   shedding('6a.2', async (probe, { LoadShedder }, { admits, refuses, frees }) => {
@@ -149,6 +224,7 @@ export const REQUEST_CONTRACTS: readonly Contract[] = [
           )
       }
     }
+    await checkStaggered(probe, new LoadShedder(2), { admits, refuses, frees })
     await checkSlowRequest(probe, new LoadShedder(1), { admits, refuses })
   }),
 

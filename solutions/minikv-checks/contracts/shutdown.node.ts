@@ -5,6 +5,7 @@ import { fieldsOf } from '#minikv-checks/contracts/fields.node'
 import { product, range, sequences } from '#minikv-checks/contracts/inputs'
 import { Loopback, type Pair, SETTLE_MS, until } from '#minikv-checks/contracts/loopback.node'
 import type { Probe, Watched } from '#minikv-checks/contracts/probe.node'
+import { betweenInstances } from '#minikv-checks/contracts/shared-state.node'
 
 const NAME = 'Shutdown.stop'
 /** What counts as 5 s. */
@@ -108,6 +109,33 @@ function withServer({ probe, module, refuses }: Context, states: readonly State[
       return stopping
     }
     await run(connections, stop, shutdown)
+  })
+}
+
+/** Every case has a new instance. So this one comes first, and names the state that would carry over to the next. */
+function checkNewInstance({ probe, module, refuses }: Context): Promise<void> {
+  probe.begin('Shutdown.onIdle', 'stop is called on one Shutdown. A second, new Shutdown then gets an idle connection')
+  return Loopback.run({ allowHalfOpen: true }, async (loopback) => {
+    const [earlier, later] = [await loopback.pair(), await loopback.pair()]
+    const staysOpen = async (shutdown: Stopping.Shutdown, { socket }: Pair) => {
+      shutdown.onIdle(socket)
+      const isOpen = socket.writable
+      await new Promise((resolve) => socket.destroy().once('close', resolve))
+      shutdown.onClose(socket)
+      return isOpen
+    }
+    const first = new module.Shutdown()
+    if (!(await staysOpen(first, earlier))) return // the next case explains that
+    const stopping = probe.watch(() => first.stop(loopback.listener), "the first one's stop")
+    await probe.sleep(0)
+    const reason =
+      'A server has only one Shutdown, but this check creates a new one for each case, which must not begin in the state of the last.'
+    betweenInstances(refuses, reason)(
+      await staysOpen(new module.Shutdown(), later),
+      'leave that connection open, because the second Shutdown is not stopping',
+      'the second Shutdown closed its connection',
+    )
+    await until(probe, () => stopping.state !== 'pending', DELAY_MS_MAX)
   })
 }
 
@@ -252,7 +280,7 @@ async function checkDeadline(context: Context): Promise<void> {
 export const SHUTDOWN_CONTRACT: Contract = contractsOf<typeof Stopping>('shutdown.ts')(
   '6c',
   async (probe, module, demands) => {
-    for (const check of [checkDraining, checkLeaving, checkRemaining, checkDeadline, checkLateStop])
+    for (const check of [checkNewInstance, checkDraining, checkLeaving, checkRemaining, checkDeadline, checkLateStop])
       await check({ ...demands, probe, module })
   },
 )

@@ -8,6 +8,7 @@ import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
 import { agreementOf, canCoexist, FakeLog, LOGS, showLog, TWO_DIGIT_LOG } from '#minikv-checks/contracts/fake-log'
 import { product, range, sequences } from '#minikv-checks/contracts/inputs'
 import { type Probe, show } from '#minikv-checks/contracts/probe.node'
+import { betweenInstances, checkTwoInstances } from '#minikv-checks/contracts/shared-state.node'
 import { countOf, listOf } from '#minikv-checks/contracts/wording'
 
 /** The commands from `offset` to just before `end`, of the snapshot at `index`. */
@@ -124,6 +125,15 @@ export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
   }),
 
   contract('7b.2', (probe, module, { assembles, counts, discards, needless }) => {
+    const apart = betweenInstances(
+      discards,
+      'Raft creates a new receiver for each term, so that it never mixes the pieces from two leaders.',
+    )
+    const input = 'accept, with each of the three pieces of a snapshot in order'
+    checkTwoInstances(probe, NAME, input, apart, function* () {
+      const [receiver, log] = [new module.SnapshotReceiver(), new FakeLog([])]
+      for (const offset of range(0, 2)) yield receiver.accept(log, installOf(2, offset, offset + 1))
+    })
     for (const pieces of sequences(PIECES, 1, 3)) {
       const [accept, log] = [receiverFor(probe, module), new FakeLog([])]
       let [current, count] = [0, 0]

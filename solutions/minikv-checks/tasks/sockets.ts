@@ -238,7 +238,7 @@ export const SOCKET_TASKS = [
       },
     ],
     context:
-      "The server calls `onIdle` for a new connection, `onBusy` and `onIdle` around each chunk, and `onClose` when a connection closes, whether idle or busy. On a signal, it calls `stop` once, and exits when that resolves. `listener.close()` refuses new connections, and the listener emits `'close'` once its last connection has closed. `hangUp(socket)` closes a connection after the replies that were written, and no later command of it is executed.",
+      "The server calls `onIdle` for a new connection, `onBusy` and `onIdle` around each chunk, and `onClose` when a connection closes, whether idle or busy. On a signal, it calls `stop` once, and exits when that resolves. Keep your state in the instance's fields, because the check creates a new `Shutdown` for each case. `listener.close()` refuses new connections, and the listener emits `'close'` once its last connection has closed. `hangUp(socket)` closes a connection after the replies that were written, and no later command of it is executed.",
     since: '0.9.0',
     isSkippable: true,
   },

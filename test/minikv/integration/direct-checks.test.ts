@@ -11,6 +11,7 @@ import { programAfter, programBefore } from '../../../chapters/commands/minikv/v
 import { exhaustiveUnless } from '../../harness/exhaustive.ts'
 import { otherCoreAt } from '../other-core/files.ts'
 import { type Edit, MISTAKES } from '../other-core/mistakes.ts'
+import { SHARING_MISTAKES } from '../other-core/sharing-mistakes.ts'
 import { SIZE_MISTAKES } from '../other-core/size-mistakes.ts'
 import { TIMEOUT_MISTAKES } from '../other-core/timeout-mistakes.ts'
 import { coreChecker } from './core-programs.ts'
@@ -87,6 +88,23 @@ describe('a mistake that only a large input or a long wait shows', { timeout: 12
       expect((await checkAlone(checkpoint, file, planted(file, edit)))?.violation?.clause).toBe(clause)
     },
   )
+})
+
+describe('state that calls or instances share', { timeout: 120_000 }, () => {
+  test.for(SHARING_MISTAKES)('is found in $file: $shared', async ({ checkpoint, file, shared, edits, advice }) => {
+    const text = edits.reduce((before, edit) => planted(file, edit, before), other.get(file) ?? '')
+    const failure = await checkAlone(checkpoint, file, `${shared}\n${text}`)
+    expect(failure?.violation?.expected, failure?.text).toMatch(advice)
+    expect(failure?.task).toEqual({ checkpoint, file })
+  })
+
+  test.for([
+    ['6a.2', 'load-shedder.ts', 'this.free', 'free'],
+    ['4a.1', 'supervisor.ts', 'const actor', 'actor'],
+  ] as const)('passes at %s, where the program has only one', async ([checkpoint, file, find, name]) => {
+    const text = planted(file, [find, name]).replaceAll(find, name)
+    expect(await checkAlone(checkpoint, file, `let ${name};\n${text}`)).toBeUndefined()
+  })
 })
 
 test('a recovery that takes quadratic time is no endless loop', { tags: 'exhaustive' }, async () => {
