@@ -150,9 +150,6 @@ export function advertisedAddress({ host, port }: Address, forPeers: Address): A
   return LOOPBACK_HOST.test(host) && !LOOPBACK_HOST.test(forPeers.host) ? undefined : { host, port }
 }
 
-/** The number of replicas of each shard, if the data directory records none. */
-export const DEFAULT_COPIES = 3
-
 /** The minimum of `--log-bytes`. With a smaller limit, the node would take snapshots continuously. */
 const LOG_BYTES_LOWER_BOUND = 100_000
 

@@ -28,6 +28,8 @@ export interface SettingSpec {
    * clients.
    */
   readonly enablesAuthentication?: boolean
+  /** Whether the setting lets a node that has run with authentication start without it. */
+  readonly disablesAuthentication?: boolean
 }
 
 /** Settings by name, without the dashes. */

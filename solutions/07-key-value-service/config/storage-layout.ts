@@ -1,16 +1,16 @@
 /** Where a node keeps its keys: in its data directory, possibly divided into shards, or in an external store. */
 
 export interface StorageLayout {
-  /** The number of shards, if specified. The number is recorded in the data directory when the directory is created. */
+  /** The number of shards, if specified. The data directory records it, and it is fixed once the node has joined. */
   readonly shards?: number | undefined
-  /**
-   * The number of replicas of each shard, if specified. The number is recorded in the data directory when the directory
-   * is created.
-   */
+  /** The number of replicas of each shard, if specified. It is recorded like `shards`. */
   readonly copies?: number | undefined
   /** If this is set, the node has no data directory and no replica. An extension's backend stores the keys. */
   readonly externalStore?: ExternalStore | undefined
 }
+
+/** The number of replicas of each shard, if `--copies` is not given. */
+export const DEFAULT_COPIES = 3
 
 export interface ExternalStore {
   /** The external store's product name, as shown in messages. */

@@ -13,6 +13,7 @@ import type { HttpService, Routes } from '#key-value-service/http/route'
 import type { ClientMemory } from '#key-value-service/limits/client-memory'
 import type { LogEvent, LogTopic, WriteLog } from '#key-value-service/log-record'
 import type { Counter, Measurements, SlowRequest } from '#key-value-service/measurements'
+import type { AuthenticationRecord } from '#key-value-service/node/authentication-record'
 import type { NodeService } from '#key-value-service/node/node-service'
 import type { OpenReplica, OpenReplicaOptions } from '#key-value-service/node/open-replica.node'
 import type { TransportFactory, Trust } from '#key-value-service/process/transports.node'
@@ -221,6 +222,8 @@ export interface Backend {
   readonly feeds: Feeds<HttpResponse>
   /** The ID of the external store that has the keys, if there is one. */
   readonly storeId?: string | undefined
+  /** Where an external store records that its nodes authenticate their clients. */
+  readonly authenticationRecord?: AuthenticationRecord
   start(): Promise<void>
   /**
    * Resolves with the reasons why the backend cannot serve reads or commit writes, within `PROBE_TIMEOUT_MS`. It must not

@@ -10,6 +10,8 @@ import { atMostOne, type Provided } from '#key-value-service/config/conflicts'
 import { ConfigLoader } from '#key-value-service/config/load-config.node'
 import { limitHeapGrowth, planMemory } from '#key-value-service/config/max-memory.node'
 import type { NodeConfig } from '#key-value-service/config/node-config'
+import { DEFAULT_COPIES } from '#key-value-service/config/storage-layout'
+import { enforceAuthentication, modeWithoutAuthorizer } from '#key-value-service/node/authentication-record'
 import { compose } from '#key-value-service/node/compose'
 import type {
   BackendContext,
@@ -19,10 +21,11 @@ import type {
   NodeContext,
   NodeExtension,
 } from '#key-value-service/node/extension'
-import { openReplica } from '#key-value-service/node/open-replica.node'
+import { type OpenReplicaOptions, openReplica } from '#key-value-service/node/open-replica.node'
 import { outgrownSettingsCheck, rejectUnsafeGrowth } from '#key-value-service/node/outgrown-settings'
 import { DiskProbe, probeGroup } from '#key-value-service/node/readiness'
 import { NodeServers } from '#key-value-service/node/servers.node'
+import { enforceAuthenticationIn } from '#key-value-service/process/authentication-file.node'
 import { type DataDirectory, openDataDirectory } from '#key-value-service/process/data-directory.node'
 import { DirectoryRefused } from '#key-value-service/process/data-directory-errors'
 import { EXIT, exitStatusOf } from '#key-value-service/process/exit-codes'
@@ -98,23 +101,30 @@ export async function runNode(args: readonly string[], extensions: readonly Node
   const parts: NodeParts = { options, directory, transports, servers, reread, fail, stop: () => stop() }
   const contributions = await createAll(extensions, parts)
   const composition = compose(contributions)
+  const authenticates = composition.authorizer !== undefined
+  const authentication = authenticates ? 'required' : modeWithoutAuthorizer(settings.specs, options.values)
+  if (directory !== undefined) await enforceAuthenticationIn(directory.path, authentication)
   parts.devices = directory && composition.devices?.(directory.path, transports.peers)
   const warning = exposureWarning(options, {
     isEncrypted: transports.https !== undefined,
-    hasUsers: composition.authorizer !== undefined,
+    hasUsers: authenticates,
   })
   if (warning !== undefined) writeLog(warning, { level: 'warn' })
   const active = new Set([...connectors, ...contributions].map(([name]) => name))
   if (active.size > 0) writeLog(`${options.id} is running with the extensions ${[...active].join(', ')}`)
 
   const { valueTypes, hooks } = composition
+  const sharedSettings = { shards: options.shards ?? 1, copies: options.copies ?? DEFAULT_COPIES, authenticates }
   await hooks.beforeOpen?.()
   if (options.externalStore !== undefined) servers.setStartupStep(`waiting for ${options.externalStore.name}`)
   const backend = await (composition.backend ?? singleRaftGroup(options, servers.clock)).open({
     valueTypes,
     hooks,
-    openReplica: (own) => openOwnReplica(parts, { ...own, ...(hooks.onStep && { onStep: hooks.onStep }) }),
+    openReplica: (own) =>
+      openOwnReplica(parts, { ...own, sharedSettings, ...(hooks.onStep && { onStep: hooks.onStep }) }),
   })
+  if (backend.authenticationRecord !== undefined)
+    await enforceAuthentication(backend.authenticationRecord, authentication)
   const folders = directory && (parts.devices?.folders ?? new NodeFolders(directory.path))
   const disk = folders && new DiskProbe(servers.clock, () => requireDiskSpace(folders, DISK_PROBE_BYTES))
   stop = await servers.open({
@@ -169,7 +179,8 @@ function singleRaftGroup(options: NodeConfig, clock: Clock): BackendFactory {
   }
 }
 
-type OwnReplicaOptions = Parameters<BackendContext['openReplica']>[0] & Pick<BackendContext['hooks'], 'onStep'>
+type OwnReplicaOptions = Parameters<BackendContext['openReplica']>[0] &
+  Pick<OpenReplicaOptions, 'onStep' | 'sharedSettings'>
 
 /** Opens the replica whose log is at the top of the data directory. Its Raft group consists of all nodes. */
 async function openOwnReplica(

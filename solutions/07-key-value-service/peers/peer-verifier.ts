@@ -18,7 +18,9 @@
  * running server has seen the state that the copy lacks.
  */
 
-import type { HandshakeState } from '#key-value-service/peers/messages'
+import type { LogEvent } from '#key-value-service/log-record'
+import type { HandshakeState, SharedSettings } from '#key-value-service/peers/messages'
+import { layoutMismatch, settingsMismatch } from '#key-value-service/peers/shared-settings'
 import { type DirectoryId, ownerOf, type StorageIdentity } from '#key-value-service/peers/storage-identity'
 import type { Clock } from '#message-passing/clock'
 import type { Random } from '#message-passing/random'
@@ -49,7 +51,8 @@ export type HandshakeVerdict =
 export interface HandshakePolicy {
   /** What this server reports about itself. */
   readonly introduction: HandshakeState
-  verify(peer: ServerId, introduction: HandshakeState): HandshakeVerdict
+  /** `settings` are the peer's, if it has announced them. */
+  verify(peer: ServerId, introduction: HandshakeState, settings?: SharedSettings): HandshakeVerdict
   /** Observes a Raft message from an accepted peer. */
   noteRaft?(peer: ServerId, message: Message): void
   /** Observes a committed configuration. */
@@ -64,6 +67,8 @@ export interface PeerVerifierOptions {
   /** The cluster's initial members. */
   readonly founders: readonly ServerId[]
   readonly storageIdentity: StorageIdentity
+  readonly sharedSettings?: SharedSettings | undefined
+  readonly onLog?: LogEvent
   readonly random: Random
   readonly clock: Clock
   readonly storage: { readonly saved: Saved | undefined }
@@ -100,11 +105,12 @@ export class PeerVerifier implements HandshakePolicy {
     return { directory, hasBegun: true, ...this.#start, directories, founders }
   }
 
-  verify(peer: ServerId, introduction: HandshakeState): HandshakeVerdict {
+  verify(peer: ServerId, introduction: HandshakeState, settings?: SharedSettings): HandshakeVerdict {
     const refused =
       this.#checkDirectory(peer, introduction) ??
       (this.#isForeign(introduction) ? 'belongs to another cluster with the same name' : undefined) ??
-      founderMismatch(this.#options.founders, introduction)
+      founderMismatch(this.#options.founders, introduction) ??
+      this.#checkSettings(peer, introduction, settings)
     if (refused !== undefined) return { refused }
     const { directory, hasBegun, run, term } = introduction
     this.#peerDirectories.set(peer, directory)
@@ -117,6 +123,25 @@ export class PeerVerifier implements HandshakePolicy {
       this.#highWaterMarks.set(peer, { run, term, index: before?.term === term ? before.index : 0 })
     }
     return 'welcome'
+  }
+
+  /**
+   * Rejects only a peer that has not begun. Two members can differ if an older release admitted one of them. Neither
+   * knows which one is wrong, and if they rejected each other, one wrong member could stop the whole cluster.
+   */
+  #checkSettings(
+    peer: ServerId,
+    { hasBegun }: HandshakeState,
+    settings: SharedSettings | undefined,
+  ): string | undefined {
+    const { id, sharedSettings, onLog } = this.#options
+    if (!hasBegun) return settingsMismatch(settings, [id, sharedSettings])
+    const difference = layoutMismatch(settings, [id, sharedSettings])
+    if (difference !== undefined)
+      onLog?.(`${peer} has ${difference}: replace the node with the wrong value, or data can be lost`, {
+        level: 'warn',
+      })
+    return undefined
   }
 
   #checkDirectory(peer: ServerId, { directory, hasBegun, run, term, index }: HandshakeState): string | undefined {

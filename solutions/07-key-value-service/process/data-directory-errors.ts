@@ -8,6 +8,8 @@ export type DirectoryFault =
   | 'OTHER_MEMBERS'
   /** The directory was created with a different number of shards or replicas. */
   | 'OTHER_SHARDS'
+  /** The node has run with authentication, and was started without it. */
+  | 'NEEDS_AUTHENTICATION'
   /** A newer release wrote the directory. */
   | 'NEWER_FORMAT'
   /** A file in the directory is not in the format that this program writes. */

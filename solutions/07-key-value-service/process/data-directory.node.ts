@@ -1,12 +1,13 @@
 /**
  * The data directory, which holds a node's durable state:
  *
- *     cluster.json   the node and cluster that it belongs to, and its format
- *     lock           the process that uses it
- *     lock.*.socket  on Linux, accepts connections while that process is alive
- *     removed        exists only if the node was removed from its cluster
- *     log/           the write-ahead log of chapter 5
- *     log-900/       replaces log/ after compaction: a snapshot, and the log that follows it
+ *     cluster.json          the node and cluster that it belongs to, and its format
+ *     authentication.json   exists only if the node has run with authentication
+ *     lock                  the process that uses it
+ *     lock.*.socket         on Linux, accepts connections while that process is alive
+ *     removed               exists only if the node was removed from its cluster
+ *     log/                  the write-ahead log of chapter 5
+ *     log-900/              replaces log/ after compaction: a snapshot, and the log that follows it
  *
  * Opening the directory checks `cluster.json` and `lock` before anything else is touched. A directory that is refused
  * is left unchanged.
@@ -16,6 +17,7 @@ import { randomBytes } from 'node:crypto'
 import { access, chmod, mkdir, readdir, readFile, rm, rmdir, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
+import { DEFAULT_COPIES } from '#key-value-service/config/storage-layout'
 import { ownerOf, type StorageIdentity } from '#key-value-service/peers/storage-identity'
 import { DirectoryRefused, toDirectoryError } from '#key-value-service/process/data-directory-errors'
 import {
@@ -80,12 +82,15 @@ export async function openDataDirectory(path: string, wanted: DataDirectoryOptio
       // Check again, because the previous holder of the lock may have initialized the directory.
       const found = await findIdentity(path, wanted)
       const name = found?.id === id ? found.directory : undefined
-      const { shards = found?.shards, copies = found?.copies } = wanted
+      // Until the node has joined, its peers may reject its settings, so the directory must not keep them.
+      const kept = (await isInitialized(path)) ? found : undefined
+      const shards = wanted.shards ?? kept?.shards
+      const copies = (shards ?? 1) > 1 ? (wanted.copies ?? kept?.copies ?? DEFAULT_COPIES) : undefined
       const named = { ...found, ...identity, shards, copies, directory: name ?? randomBytes(8).toString('hex') }
       identity = { ...identity, shards, copies }
       await rm(join(path, REMOVED), { force: true }) // A marker that is still here refers to another node.
       if (found === undefined) await initialize(path, disk, named)
-      else if (name === undefined || !(await isInitialized(path)))
+      else if (name === undefined || kept === undefined || kept.copies !== copies)
         await replaceFile(disk, IDENTITY, encodeIdentity(named))
       await hideLogsFromOthers(path)
       storageIdentity = storageIdentityOf(disk, named)

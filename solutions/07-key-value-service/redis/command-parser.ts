@@ -6,7 +6,8 @@ import type { AdmissionController } from '#key-value-service/limits/admission-co
 import { OBJECT_BYTES, SMALL_BYTES } from '#key-value-service/limits/client-memory'
 import type { AdmissionQueue } from '#key-value-service/limits/reply-backpressure'
 import { Wait } from '#key-value-service/redis/backpressure'
-import { type Client, dispatch, type Plan } from '#key-value-service/redis/handler'
+import { type Client, dispatch, NOAUTH_REPLY, type Plan, reply, showsStatus } from '#key-value-service/redis/handler'
+import { PRINCIPAL } from '#key-value-service/service'
 import type { CommandReader } from '#networking/resp/command-reader'
 import { ProtocolError } from '#networking/resp/protocol-error'
 import { errorReply } from '#networking/resp/reply'
@@ -25,6 +26,9 @@ export class CommandParser {
   readonly #client: Client
   readonly #admission: AdmissionController | undefined
   readonly #wait: Wait
+  readonly #resume: () => void
+  /** The command whose user is being confirmed. It has a plan once the check has ended. */
+  #held: { plan?: Plan } | undefined
   /** The memory of the arguments of a command that is partly parsed. */
   partialBytes = 0
   /** Whether the last call of `next` found a command that has to wait. */
@@ -38,10 +42,12 @@ export class CommandParser {
     this.#client = client
     this.#admission = admission
     this.#wait = new Wait(resume)
+    this.#resume = resume
   }
 
   /** Returns the plan of the next command, or `undefined` if that command is incomplete or has to wait. */
   next(): Plan | undefined {
+    if (this.#held !== undefined) return this.#takeHeld()
     try {
       this.isWaiting = this.partialBytes === 0 && !this.#admit(this.#reader.announcedArguments())
       this.isWaiting ||= this.#waitForTurn()
@@ -92,6 +98,27 @@ export class CommandParser {
     if (keptBytes > FEW_BYTES) client.server.memory.building.spend(keptBytes)
     bytes += keptBytes
     this.commandBytes = bytes > 2 * SMALL_BYTES ? bytes : 0
+    return showsStatus(plan) ? this.#confirmUser(plan) : plan
+  }
+
+  /** Holds a plan until the cluster confirms the client's user. A command without keys would not notice a removal. */
+  #confirmUser(plan: Plan): Plan | undefined {
+    const { access } = this.#client.server.options
+    const principal = this.#client.headers?.[PRINCIPAL]
+    if (access === undefined || principal === undefined || principal.isOperator) return plan
+    const held: { plan?: Plan } = {}
+    this.#held = held
+    access.confirm(principal, (refusal) => {
+      held.plan = refusal === undefined ? plan : reply(NOAUTH_REPLY)
+      queueMicrotask(this.#resume)
+    })
+    return this.#takeHeld()
+  }
+
+  #takeHeld(): Plan | undefined {
+    const plan = this.#held?.plan
+    this.isWaiting = plan === undefined
+    if (plan !== undefined) this.#held = undefined
     return plan
   }
 }

@@ -29,6 +29,7 @@ export const serverCommands: Handlers = {
     respond: ([, ...sections], client) => ({
       kind: 'reply',
       isOrdered: true,
+      showsStatus: true,
       get reply() {
         return verbatimReply(serverInfo(client, sections.map(nameOf)))
       },

@@ -2,7 +2,7 @@
 
 import { batchOf, execReply, isOperation } from '#key-value-service/redis/batch'
 import { WATCHED_MAX } from '#key-value-service/redis/client-transaction'
-import { type Client, type Handlers, type Plan, reply } from '#key-value-service/redis/handler'
+import { type Client, type Handlers, type Plan, reply, showsStatus } from '#key-value-service/redis/handler'
 import { execWithDependentWrites, isDependentWrite } from '#key-value-service/redis/read-modify-write'
 import type { Command } from '#networking/resp/command-reader'
 import { errorReply, OK } from '#networking/resp/reply'
@@ -45,7 +45,8 @@ function exec(_: Command, client: Client): Plan {
   transaction.end()
   if (isBroken) return reply(errorReply('Transaction discarded because of previous errors.', 'EXECABORT'))
   if (plans.some(isDependentWrite)) return execWithDependentWrites(plans, guards, client)
-  return plans.some(isOperation) || guards.length > 0 ? batchOf(plans, guards) : reply(execReply(plans, []))
+  if (plans.some(isOperation) || guards.length > 0) return batchOf(plans, guards)
+  return { kind: 'reply', reply: execReply(plans, []), showsStatus: plans.some(showsStatus) }
 }
 
 /**

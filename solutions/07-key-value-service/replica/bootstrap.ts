@@ -23,6 +23,7 @@
 import type { HandshakeState } from '#key-value-service/peers/messages'
 import { founderMismatch, type HandshakePolicy, newIncarnationId } from '#key-value-service/peers/peer-verifier'
 import { Peers } from '#key-value-service/peers/peers'
+import { settingsMismatch } from '#key-value-service/peers/shared-settings'
 import { type DirectoryId, ownerOf } from '#key-value-service/peers/storage-identity'
 import { ownCapabilities } from '#key-value-service/replica/capabilities'
 import type { ReplicaOptions } from '#key-value-service/replica/options'
@@ -39,6 +40,7 @@ export type BootstrapOptions = Pick<
   | 'types'
   | 'maxMemoryBytes'
   | 'preferredBytes'
+  | 'sharedSettings'
   | 'verifyPeer'
   | 'storageIdentity'
   | 'storage'
@@ -72,7 +74,7 @@ export async function bootstrapOrJoin(options: BootstrapOptions): Promise<void> 
 
 /** Connects to the peers, and resolves with the members' directory IDs once they are known. */
 async function negotiateDirectories(options: BootstrapOptions): Promise<Directories> {
-  const { id, members, founders = [...members.keys()], storageIdentity, clock, onLog } = options
+  const { id, members, founders = [...members.keys()], storageIdentity, sharedSettings, clock, onLog } = options
   const { directory } = storageIdentity
   const introductions = new Map<ServerId, HandshakeState>()
   let settle: (directories: Directories) => void = () => {}
@@ -92,7 +94,7 @@ async function negotiateDirectories(options: BootstrapOptions): Promise<Director
   const missing = () => [...named].filter((member) => member !== id && introductions.get(member)?.hasBegun !== false)
   const admission: HandshakePolicy = {
     introduction: own,
-    verify: (peer, introduction) => {
+    verify: (peer, introduction, settings) => {
       const others = Array.from(
         [...introductions, [id, own] as const],
         ([each, { directory }]) => [each, directory] as const,
@@ -102,8 +104,15 @@ async function negotiateDirectories(options: BootstrapOptions): Promise<Director
       // If two servers have different founder lists, reject only the server whose name sorts last.
       const difference = peer > id ? founderMismatch(founders, introduction) : undefined
       if (difference !== undefined) return { refused: difference }
-      introductions.set(peer, introduction)
       const { hasBegun, directories } = introduction
+      // Only a member or a founder may reject other settings. If two founders could reject each other, only the one
+      // whose name sorts first does.
+      const ownMismatch = settingsMismatch(sharedSettings, [peer, settings])
+      const decides = founders.includes(id) && (ownMismatch === undefined || peer > id || !founders.includes(peer))
+      const mismatch = decides && !hasBegun ? settingsMismatch(settings, [id, sharedSettings]) : undefined
+      if (mismatch !== undefined) return { refused: mismatch }
+      if (ownMismatch !== undefined) return 'waits' // for the peer's rejection, even if the peer lists this directory
+      introductions.set(peer, introduction)
       if (hasBegun && directories.get(id) === directory) settle(directories)
       const isFirst = founders.every((founder) => id <= founder) && founders.includes(id)
       if (isFirst && missing().length === 0) settle(listOf(founders, new Map([...introductions, [id, own]])))
@@ -112,7 +121,7 @@ async function negotiateDirectories(options: BootstrapOptions): Promise<Director
   }
   const { cluster, random, transport, liveness, onRemoved, onIdentityMismatch, version, verifyPeer } = options
   const peers = new Peers({
-    ...{ id, cluster, members, founders, admission, clock, random, transport, liveness },
+    ...{ id, cluster, members, founders, admission, sharedSettings, clock, random, transport, liveness },
     ...(onRemoved && { onRemoved }),
     ...(onIdentityMismatch && { onIdentityMismatch }),
     ...(version && { version }),

@@ -34,7 +34,10 @@ export function formatRedisAddress({ host, port }: Address): string {
 
 /** The commands that a sharded node adds, and its own versions of `KEYS` and `SCAN`. */
 export function clusterCommands(view: ClusterView, history: MasterHistory): CommandTable {
-  const replyingWith = (arity: number, answer: () => Reply) => ({ arity, respond: () => reply(answer()) })
+  const replyingWith = (arity: number, answer: () => Reply) => ({
+    arity,
+    respond: () => ({ kind: 'reply', reply: answer(), showsStatus: true }) as const,
+  })
   const subcommands: Handlers = {
     slots: replyingWith(2, () => slotsReply(view)),
     shards: replyingWith(2, () => shardsReply(view)),

@@ -6,7 +6,7 @@
  * some of the nodes.
  */
 
-import { DEFAULT_COPIES } from '#key-value-service/config/node-config'
+import { DEFAULT_COPIES } from '#key-value-service/config/storage-layout'
 import type { PeerClient } from '#key-value-service/http/peer-client'
 import type { HttpService, Routes } from '#key-value-service/http/route'
 import type { AdmissionController } from '#key-value-service/limits/admission-control'

@@ -1,4 +1,5 @@
 /** The settings of the auth extension. */
+import { UsageError } from '#key-value-service/address'
 import type { SettingGroup } from '#key-value-service/config/setting-spec'
 
 export interface AuthConfig {
@@ -16,6 +17,15 @@ export const authSettings: SettingGroup<AuthConfig> = {
       isPath: true,
       enablesAuthentication: true,
     },
+    'disable-authentication': {
+      help: 'start without --operator although the data has been served with it; every client gets full access',
+      scope: 'cluster',
+      disablesAuthentication: true,
+    },
   },
-  parse: ({ operator }) => ({ operatorFile: operator }),
+  parse({ operator, 'disable-authentication': disable }) {
+    if (operator !== undefined && disable !== undefined)
+      throw new UsageError('--operator and --disable-authentication contradict each other: give only one')
+    return { operatorFile: operator }
+  },
 }

@@ -10,6 +10,7 @@ import { fromBinaryString } from '#key-value-service/store/binary-string'
 import { Watches } from '#key-value-service/watch/watches'
 import type { Clock } from '#message-passing/clock'
 import { Random } from '#message-passing/random'
+import { authenticationKey } from '#production/etcd/authentication-key.node'
 import { backupFrom } from '#production/etcd/backup'
 import { EtcdClient, type EtcdClientOptions } from '#production/etcd/client.node'
 import { EtcdGrpcStore } from '#production/etcd/grpc-store.node'
@@ -83,6 +84,7 @@ export class EtcdNode {
       service,
       feeds: watches,
       storeId: this.#client.clusterId,
+      authenticationRecord: authenticationKey(this.#client, this.#options.cluster),
       start: async () => {},
       probe: async () => {
         if (changes.status.leader === undefined) return [{ reason: 'this server is not connected to etcd' }]

@@ -111,6 +111,8 @@ export interface BackupSummary {
   expiryBytes: number
   /** Whether the backup was taken during a restore. */
   hasMarker: boolean
+  /** Whether the backup has a list of users, even an empty one. */
+  hasUsers: boolean
   /** The entry with the longest key and value. */
   largest?: BackupEntry
   /** The entry with the highest `transactionBytesOf`. */
@@ -120,7 +122,14 @@ export interface BackupSummary {
 
 /** Reads a backup to its end. */
 export async function summarize(parts: AsyncIterable<BackupPart>): Promise<BackupSummary> {
-  const summary: BackupSummary = { keys: 0, revision: 0, usedBytes: 0, expiryBytes: 0, hasMarker: false }
+  const summary: BackupSummary = {
+    keys: 0,
+    revision: 0,
+    usedBytes: 0,
+    expiryBytes: 0,
+    hasMarker: false,
+    hasUsers: false,
+  }
   for await (const part of parts) {
     if (part.kind === 'change') {
       summary.firstTyped ??= part
@@ -134,6 +143,7 @@ export async function summarize(parts: AsyncIterable<BackupPart>): Promise<Backu
       const expiryBytes = entry.expiresAtMs === undefined ? 0 : EXPIRY_OVERHEAD_BYTES
       summary.usedBytes += usageOf(entry) + expiryBytes
       summary.expiryBytes += expiryBytes
+      summary.hasUsers ||= numberOfUsersKey(entry.key) !== undefined
       if (summary.largest === undefined || usageOf(entry) > usageOf(summary.largest)) summary.largest = entry
       summary.largestInTransaction ??= entry
       if (transactionBytesOf(entry) > transactionBytesOf(summary.largestInTransaction))

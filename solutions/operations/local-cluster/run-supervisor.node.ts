@@ -1,7 +1,7 @@
 /** `npm run kv` runs a replicated key-value service on this machine, with one process per node. */
 
 import { flagsConsumedByNpm, readFlags } from '#key-value-service/config/flags.node'
-import { namesByKind, resolveAliases, type SettingGroup } from '#key-value-service/config/setting-spec'
+import { formatArguments, namesByKind, resolveAliases, type SettingGroup } from '#key-value-service/config/setting-spec'
 import { DEFAULT_STATELESS_CLUSTER, type ExternalStore } from '#key-value-service/config/storage-layout'
 import { DirectoryRefused } from '#key-value-service/process/data-directory-errors'
 import type { Status } from '#key-value-service/service'
@@ -71,7 +71,8 @@ async function supervise(typed: readonly string[], groups: readonly SettingGroup
     // case, report that the directory is in use instead of the port error.
     throw inUse ?? error
   })
-  return run(directory, prepared, members, forNodes)
+  const recorded = groups.flatMap((group) => formatArguments(group.valuesFor?.(prepared.division) ?? {}))
+  return run(directory, prepared, members, [...new Set([...forNodes, ...recorded])])
 }
 
 /** The settings that all nodes share, whether their data is in `directory` or in etcd. */
