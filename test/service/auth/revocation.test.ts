@@ -334,3 +334,24 @@ test('INFO shows the size of the data to the operator, and to no user', async ()
   expect(await one.connect()(`AUTH ${OPERATOR_TOKEN}`, 'INFO memory')).toContain('used_memory_dataset:7')
   expect(await one.connect()(`AUTH ${token}`, 'INFO memory')).toMatch(/^(?!.*dataset).*maxmemory:9/)
 })
+
+test.each([
+  ['INFO', [], 'INFO'],
+  ['a queued INFO', ['MULTI', 'INFO'], 'EXEC'],
+])('a removed user gets no reply to %s on an open connection to another node', async (_, before, last) => {
+  const [ada, ben] = [other.connect(), other.connect()]
+  await ada(`AUTH ${token}`, ...before)
+  await ben(`AUTH ${await one.add('ben')}`, ...before)
+  await one.ask('DELETE /users/ada')
+  expect(await ada(last)).toBe('-NOAUTH Authentication required.')
+  expect(await ben(last, 'PING')).toMatch(/# Server.*\+PONG$/)
+})
+
+test('a node that is cut off still answers the INFO of a user that it knows', async () => {
+  const ada = other.connect()
+  await ada(`AUTH ${token}`)
+  store.query = () => {}
+  expect(await ada('INFO', 'PING')).toBe('')
+  await other.clock.advance(300)
+  expect(await ada()).toMatch(/# Server.*\+PONG$/)
+})

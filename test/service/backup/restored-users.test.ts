@@ -35,7 +35,7 @@ function backupWithCopies(copyCount: number): string {
   return file
 }
 
-/** Restores through a node without authentication. The node rejects all transactions after the first `transactionsMax`. */
+/** Restores through a node that claims to authenticate. The node rejects all transactions after the first `transactionsMax`. */
 async function restore(store: PromptService, shards: number, file: string, transactionsMax = Infinity): Promise<void> {
   captureOutput()
   const node = inProcessNode(store)
@@ -43,6 +43,7 @@ async function restore(store: PromptService, shards: number, file: string, trans
   const ask: typeof node.ask = async (path, init) => {
     if (path === '/restore') return Response.json({ revision: 1 }) // only a replica supports these routes
     if (path === '/cluster') return Response.json({ shards })
+    if (path === '/users') return Response.json({ users: [] })
     if (path === '/backup') return new Response(Buffer.concat([...encodeBackup(store.capture())]))
     if (path === '/transactions' && ++transactions > transactionsMax) throw new AdminRequestError('interrupted', 500)
     return node.ask(path, init)
@@ -66,6 +67,18 @@ async function statusesIn(store: PromptService, shards: number) {
 
 /** No key exists, so a user who may read gets a 404. */
 const ONLY_BOB = { bob: [404], ada: [401] }
+
+test('a backup with users is not restored into a cluster without authentication', async () => {
+  const store = new PromptService()
+  const node = inProcessNode(store)
+  const ask: typeof node.ask = (path, init) =>
+    node.ask(path, init).catch((error: Error) => {
+      throw new AdminRequestError(error.message, Number(/returned (\d+)/.exec(error.message)?.[1]))
+    })
+  const restoring = restoreBackup(new ClusterRequests({ ask }, new VirtualClock()), backupWithCopies(1))
+  await expect(restoring).rejects.toThrow(/has users.*nothing was restored. Start the nodes with --operator/)
+  expect(await (await node.ask('/keys')).json()).toMatchObject({ keys: [] })
+})
 
 test.each([3, 4])('a stale copy of the users grants nothing after a restore into %i shards', async (shards) => {
   const store = new PromptService()

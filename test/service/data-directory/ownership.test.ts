@@ -307,6 +307,27 @@ test('a directory with shards has format 2, and keeps its numbers of shards and 
   expect(again.identity).toMatchObject({ shards: 4, copies: 3 })
 })
 
+test.each([
+  [undefined, 3],
+  [5, 5],
+])('an older directory without a number of replicas records that of its first start: %s', async (copies, recorded) => {
+  await createUsedDirectory({ ...defaults, shards: 4 })
+  const file = join(path, 'cluster.json')
+  await writeFile(file, JSON.stringify({ ...JSON.parse(await readFile(file, 'utf8')), copies: undefined }))
+  await (await openDataDirectory(path, { ...defaults, copies })).close()
+  expect(await refused({ ...defaults, copies: 1 })).toContain(`has ${recorded} replicas per shard, not 1`)
+})
+
+test.each([
+  [{}, { shards: undefined, copies: undefined }],
+  [{ shards: 4 }, { shards: 4, copies: 3 }],
+])('a directory that never joined forgets its numbers of shards and replicas: %o', async (corrected, identity) => {
+  await (await openDataDirectory(path, { ...defaults, shards: 8, copies: 1 })).close()
+  await createUsedDirectory({ ...defaults, ...corrected })
+  const { shards, copies } = JSON.parse(await readFile(join(path, 'cluster.json'), 'utf8'))
+  expect({ shards, copies }).toEqual(identity)
+})
+
 test('a directory whose log is compacted still belongs to its node, and needs its cluster.json', async () => {
   await createUsedDirectory()
   await rename(join(path, 'log'), join(path, 'log-9'))

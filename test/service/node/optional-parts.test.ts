@@ -49,7 +49,10 @@ test('a node on etcd names its startup step, and has users, metrics and the dash
   for (const status of [201, 204]) expect((await ask('PUT /keys/tea', token, 3))[0]).toBe(status)
   expect([await ask('GET /keys/tea', token), (await ask('GET /keys/other', token))[0]]).toEqual([[200, '3'], 403])
   etcd.write('quorum/k/quorum:users:{0}') // the node still has the users in its cache
-  expect([(await ask('PUT /keys/tea', token, 4))[0], etcd.contents]).toEqual([401, { 'quorum/k/tea': '3' }])
+  expect([(await ask('PUT /keys/tea', token, 4))[0], etcd.contents]).toEqual([
+    401,
+    { 'quorum/authentication': expect.any(String), 'quorum/k/tea': '3' },
+  ])
 
   etcd.alarms = ['alarm:NOSPACE']
   const health = { faults: [], spaceAlarm: expect.stringContaining('etcd is full') }

@@ -140,7 +140,7 @@ test('the shard map has no quota, and a node without the map is not ready', asyn
   expect(await backend?.probe?.()).toEqual([{ reason: 'this server has no shard map yet' }])
 })
 
-test.for([undefined, 3])('--copies is fixed only if it was set when the cluster was created: %s', async (copies) => {
+test.for([undefined, 3])('--copies is fixed when the cluster is created, even by default: %s', async (copies) => {
   const directory = temporaryFolder('shards')
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const identity = { cluster: 'main', id: 'a', members: ['a'] }
@@ -154,7 +154,6 @@ test.for([undefined, 3])('--copies is fixed only if it was set when the cluster 
     return opened.identity.copies
   }
   await expect(reopen({ shards: 4 })).rejects.toThrow('has 8 shards, not 4')
-  if (copies === undefined) expect(await reopen({ copies: 5 })).toBe(5)
-  else await expect(reopen({ copies: 5 })).rejects.toThrow('has 3 replicas per shard, not 5')
-  expect(await reopen({})).toBe(copies)
+  await expect(reopen({ copies: 5 })).rejects.toThrow('has 3 replicas per shard, not 5')
+  expect(await reopen({})).toBe(3)
 })

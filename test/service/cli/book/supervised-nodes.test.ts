@@ -98,6 +98,15 @@ test('kv starts the nodes that joined later and not those that were removed, on 
   expect(await exitCode).toBe(0)
 })
 
+test('kv gives the cluster’s shards and copies to a node that has not joined yet', async () => {
+  await (await prepareCluster(kv.folder, 3, kv.clock, { shards: 4, copies: 5 })).close()
+  writeFileSync(join(kv.folder, 'a/log/1.wal'), 'a vote')
+  const { exitCode } = await start(data)
+  expect(settingsOf(2)).toMatchObject({ id: 'c', shards: '4', copies: '5' })
+  await stop()
+  await exitCode
+})
+
 test('kv creates a private directory, passes its environment on, and kills its nodes at a second Ctrl-C', async () => {
   vi.stubEnv('OTEL_EXPORTER_OTLP_HEADERS', 'team=blue')
   const directory = join(kv.folder, 'new')
