@@ -14,7 +14,7 @@
  * `lock-socket`. Windows uses another mechanism: see `windows-lock`.
  */
 import { readlink, rename, symlink, unlink } from 'node:fs/promises'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { DirectoryRefused } from '#key-value-service/process/data-directory-errors'
 import { processIdentity } from '#key-value-service/process/data-directory-process.node'
 import { deleteStaleSockets, isListening, listenAsHolder } from '#key-value-service/process/lock-socket.node'
@@ -62,7 +62,7 @@ async function acquire(path: string, own: string, directory: string): Promise<vo
     const pid = Number.parseInt(holder, 10)
     if ((await processIdentity(pid)) === holder) throw inUse(directory, `is used by process ${pid}`)
     if (await isListening(directory, holder)) throw inUse(directory, `is used by process ${pid} of another container`)
-    const takeover = `${path}.${holder}`
+    const takeover = `${path}.${basename(holder)}` // Some programs make the target absolute when they copy a link.
     await acquire(takeover, own, directory)
     if ((await holderOf(path)) === holder) return rename(takeover, path)
     await unlink(takeover) // Another process has already replaced the stale link.

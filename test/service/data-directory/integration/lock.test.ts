@@ -118,6 +118,7 @@ gateRuns().for<[how: string, nameOf: () => Promise<string>]>([
   ['another program has reused its pid', async () => `${process.ppid}-1-00000000`],
   ['the new process has reused its pid', async () => `${process.pid}-1-00000000`],
   ['the machine has rebooted since', async () => `${await processIdentity(process.ppid)}`.replace(/.$/, 'x')],
+  ['a copy has made its target absolute, as fs.cpSync does', async () => '/original/1-1-dead'],
   ['the lock is unreadable', async () => 'somebody'],
 ])('the stale lock of a dead process is taken over: %s', async ([, nameOf], context) => {
   notOnWindows(context, 'releases a lock when its process exits')
