@@ -270,3 +270,17 @@ test('a node keeps serving when its output can no longer be written', async () =
     expect(() => stream.emit('error', systemError('EPIPE'))).not.toThrow()
   expect(await nodes.redis('SET seat ada')).toBe('+OK')
 })
+
+test('a node of another cluster at a member’s addresses is not reported as that member', async () => {
+  const file = join(nodes.folder, 'node.json')
+  writeFileSync(file, JSON.stringify({ 'http-members': `b=${formatAddress(nodes.member('b').forHttp)}` }))
+  await nodes.start('a', `--settings=${file}`)
+  await nodes.logs('a leads')
+  writeFileSync(file, '{ "existing": true }')
+  expect(await nodes.http('a PUT /cluster/members/b', peerAddress('b'))).toEqual([204, ''])
+  await nodes.start('b', '--cluster=green')
+  expect(await nodes.http('a GET /cluster/nodes')).toMatchObject([
+    200,
+    { nodes: [{ id: 'a' }, { id: 'b', seen: null }] },
+  ])
+})
