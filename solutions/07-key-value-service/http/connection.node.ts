@@ -43,6 +43,9 @@ export class HttpConnection implements Consumer {
   #unsentBytes = 0
   /** Resumes the streamed response that is waiting for the client to read. */
   readonly #onClose = new Set<() => void>()
+  /** The response to the latest request, until it has been sent completely. */
+  #last: ServerResponse | undefined
+  #isClosing = false
 
   constructor(socket: Socket, memory: ClientMemory) {
     this.#socket = socket
@@ -70,6 +73,22 @@ export class HttpConnection implements Consumer {
     this.#socket.destroy()
   }
 
+  /** Registers the response to a request that has just arrived. */
+  expect(response: ServerResponse): void {
+    this.#last = response
+    response.on('finish', () => {
+      if (this.#last !== response) return
+      this.#last = undefined
+      if (this.#isClosing) this.#socket.destroySoon()
+    })
+  }
+
+  /** Closes the connection once every request that has arrived has its response. */
+  closeWhenIdle(): void {
+    this.#isClosing = true
+    if (this.#last === undefined) this.#socket.destroySoon()
+  }
+
   /** Calls `begin` when it is this request's turn. Returns `false` if the queue is full. */
   enqueue(request: IncomingMessage, begin: () => void): boolean {
     if (!this.#turns.isBusy) return this.#turns.enqueue(begin)
@@ -89,13 +108,14 @@ export class HttpConnection implements Consumer {
     else this.#turns.finish()
   }
 
+  /** `keepsAlive` applies only to the latest request, because closing earlier would lose the later responses. */
   write(response: ServerResponse, { status, headers, body }: HttpResponse, keepsAlive: boolean): void {
     const isWhole = typeof body === 'string' || body instanceof Uint8Array
     const length = isWhole ? Buffer.byteLength(body) : (body.heldBytes ?? 0)
     const list = [...COMMON_HEADERS] // a flat list of names and values is several times cheaper than an object
     for (const name in headers) list.push(name, `${headers[name]}`)
     if (isWhole && !BODILESS.has(status)) list.push('content-length', `${length}`)
-    if (!keepsAlive) list.push('connection', 'close')
+    if (!keepsAlive && response === this.#last) list.push('connection', 'close')
     response.writeHead(status, list)
     if (length > UNCOUNTED_BYTES_MAX) this.#count(response, this.#memory.chargeFor(length))
     if (typeof body === 'string' && length > SMALL_BYTES) this.#memory.building.spend(length)

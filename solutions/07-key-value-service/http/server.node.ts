@@ -8,6 +8,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { createServer as createHttpsServer } from 'node:https'
 import type { Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
 import type { Authorizer } from '#key-value-service/auth'
 import { withAdmissionControl } from '#key-value-service/http/admission-middleware'
 import { httpApi, ROUTES } from '#key-value-service/http/api'
@@ -17,7 +18,7 @@ import { HttpConnection } from '#key-value-service/http/connection.node'
 import { type CorsPolicy, withCors } from '#key-value-service/http/cors'
 import { decorateService } from '#key-value-service/http/decorate-service'
 import { type Accepted, empty, type HttpResponse, type RequestHead } from '#key-value-service/http/message'
-import { responseWhileNotServing, SHUTTING_DOWN } from '#key-value-service/http/not-serving'
+import { notServing, responseWhileNotServing, SHUTTING_DOWN } from '#key-value-service/http/not-serving'
 import type { ExpectedHost } from '#key-value-service/http/origin-check'
 import { WAITING_MAX } from '#key-value-service/http/pipeline-queue'
 import { problem } from '#key-value-service/http/problem'
@@ -27,6 +28,7 @@ import { rejectUpgrade, type WatchSockets, watchSockets } from '#key-value-servi
 import { ClientMemory } from '#key-value-service/limits/client-memory'
 import { ConnectionLimit, REJECT_LINGER_MS } from '#key-value-service/limits/connection-limit'
 import { withReplyBackpressure } from '#key-value-service/limits/reply-backpressure'
+import type { RequestServer } from '#key-value-service/process/drain'
 import type { Feeds } from '#key-value-service/watch/watches'
 import { RealClock } from '#message-passing/clock.node'
 import { closeWithin, type RunningServer } from '#networking/running-server.node'
@@ -52,7 +54,7 @@ const FULL = 'HTTP/1.1 503 Service Unavailable\r\nretry-after: 1\r\nconnection: 
  */
 const IDLE_TIMEOUT_MS = 120_000
 
-/** How long requests in flight may take during shutdown. */
+/** How long requests in flight may take by default when a listener closes. */
 const GRACE_MS = 500
 
 /** What a listener serves once the node has started. */
@@ -74,16 +76,19 @@ type ListenerState =
  * is never killed for failing a liveness probe. Before `serve` and after `drain`, every request except `/health` gets
  * 503 with the reason.
  */
-export class HttpListener {
+export class HttpListener implements RequestServer {
   readonly #server: Server
   readonly #address: Address
   readonly #reached: ExpectedHost
   readonly #memory: ClientMemory
   readonly #bodies: BodyReader
-  readonly #clients = new WeakMap<Socket, HttpConnection>()
+  readonly #clients = new Map<Duplex, HttpConnection>()
   readonly #connections = new Set<Socket>()
   #state: ListenerState = { kind: 'not serving', reason: 'this node is starting' }
   #watches: Feeds<HttpResponse> | undefined
+  /** The number of requests that have been read completely, and have no response yet. */
+  #executing = 0
+  #isRejecting = false
 
   constructor(
     address: Address,
@@ -105,6 +110,7 @@ export class HttpListener {
       this.#onRequest(request, response, () => response.writeContinue()),
     )
     server.on('upgrade', (request, socket, head) => {
+      this.#clients.delete(socket) // a watch closes its connection itself
       if (this.#state.kind === 'serving') this.#state.sockets.upgrade(request, socket, head)
       else rejectUpgrade(socket, responseWhileNotServing(clientRequestHead(request), this.#reached, this.#state.reason))
     })
@@ -135,18 +141,27 @@ export class HttpListener {
     }
   }
 
-  /** Rejects new requests and ends all watches. Resolves when the requests in flight are answered, or after `GRACE_MS`. */
-  async drain(): Promise<void> {
+  get isExecuting(): boolean {
+    return this.#executing > 0
+  }
+
+  rejectUnstarted(): void {
+    this.#isRejecting = true
+  }
+
+  /** Rejects new requests and ends all watches. Resolves when the requests in flight are answered, or after `graceMs`. */
+  async drain(graceMs = GRACE_MS): Promise<void> {
     const state = this.#state
     this.#state = { kind: 'not serving', reason: SHUTTING_DOWN }
     this.#watches?.stop()
     const open = [...this.#connections]
     const closed = Promise.all(open.map((socket) => new Promise((resolve) => socket.once('close', resolve))))
-    this.#server.closeIdleConnections()
+    // Node's `closeIdleConnections` would also close a connection whose response is written but not yet sent.
+    for (const client of this.#clients.values()) client.closeWhenIdle()
     const abandon = () => {
       for (const socket of open) socket.destroy()
     }
-    await closeWithin(GRACE_MS, { close: (done) => void closed.then(done), abandon })
+    await closeWithin(graceMs, { close: (done) => void closed.then(done), abandon })
     if (state.kind === 'serving') state.sockets.close()
   }
 
@@ -168,11 +183,18 @@ export class HttpListener {
     setTimeout(() => socket.destroy(), REJECT_LINGER_MS)
   }
 
+  #addClient(socket: Socket): HttpConnection {
+    const client = new HttpConnection(socket, this.#memory)
+    this.#clients.set(socket, client)
+    socket.once('close', () => this.#clients.delete(socket))
+    return client
+  }
+
   #onRequest(request: IncomingMessage, response: ServerResponse, onWanted?: () => void): void {
     // This connection exceeded the connection limit, and the server has already sent the client a 503 response.
     if (request.socket.writableEnded) return void request.resume()
-    const client = this.#clients.get(request.socket) ?? new HttpConnection(request.socket, this.#memory)
-    this.#clients.set(request.socket, client)
+    const client = this.#clients.get(request.socket) ?? this.#addClient(request.socket)
+    client.expect(response)
     const reply = (answer: HttpResponse) => client.write(response, answer, this.#state.kind === 'serving')
     const head = clientRequestHead(request)
     if (this.#state.kind !== 'serving') return reply(responseWhileNotServing(head, this.#reached, this.#state.reason))
@@ -186,9 +208,15 @@ export class HttpListener {
     const isAdmitted = client.enqueue(request, () =>
       this.#bodies.read(request, accepted.bodyBytesMax, onWanted, (body, free) => {
         if (body instanceof Uint8Array) {
-          if (body.length <= UNPACED_BYTES_MAX || request.method !== 'POST')
-            return accepted.finish(body, (answer) => send(answer, free))
-          return this.#paceJson(body.length, () => accepted.finish(body, (answer) => send(answer, free)))
+          if (this.#isRejecting) return send(notServing(SHUTTING_DOWN), free)
+          this.#executing += 1
+          const execute = () =>
+            accepted.finish(body, (answer) => {
+              this.#executing -= 1
+              send(answer, free)
+            })
+          if (body.length <= UNPACED_BYTES_MAX || request.method !== 'POST') return execute()
+          return this.#paceJson(body.length, execute)
         }
         if (body === 'too long')
           return send(problem('too-long', `the body must be at most ${accepted.bodyBytesMax} bytes`), free)

@@ -9,6 +9,9 @@ import { COMMAND_BYTES_MAX } from '#raft/core/messages'
  */
 export const ELECTION_TIMEOUT = { electionTimeoutMsMin: 300, electionTimeoutMsMax: 600 }
 
+/** During an election, a member that is up responds to a candidate at least this often. */
+export const SILENT_MS_MAX = 2 * ELECTION_TIMEOUT.electionTimeoutMsMax
+
 /** The default timeout for client requests. It is long enough for several elections. */
 export const REQUEST_TIMEOUT_MS = 5_000
 

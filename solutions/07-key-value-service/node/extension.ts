@@ -233,6 +233,11 @@ export interface Backend {
   /** Resolves with the message of an external store that is out of space, within `PROBE_TIMEOUT_MS`. Never rejects. */
   spaceAlarm?(): Promise<string | undefined>
   /**
+   * Whether the operations in flight can still succeed, as far as the node can tell at once. If not, a stopping node
+   * doesn't wait for them to time out. Without this method, they can if the service's status names a leader.
+   */
+  hasQuorum?(): boolean
+  /**
    * Transfers leadership in every Raft group that this node leads. The new leader is `to` if given, or else any other
    * node.
    */

@@ -172,6 +172,7 @@ function singleRaftGroup(options: NodeConfig, clock: Clock): BackendFactory {
         feeds: watches,
         start: () => replica.start(),
         probe: () => probeGroup(clock, replica),
+        hasQuorum: () => replica.hasQuorum,
         handOver: (to) => replica.handOver(to),
         stop: () => replica.stop(),
       }

@@ -3,19 +3,23 @@
  * period, so the last step always runs before the supervisor kills the process.
  */
 import { TRANSFER_TIMEOUT_MS } from '#key-value-service/peers/leader-transfer'
-import { DRAIN_TIMEOUT_MS } from '#key-value-service/process/drain'
+import { ANSWER_TIMEOUT_MS, DRAIN_TIMEOUT_MS, FINISH_TIMEOUT_MS } from '#key-value-service/process/drain'
 import type { Clock } from '#message-passing/clock'
 import { errorMessage } from '#message-passing/error-message'
 import { Shutdown, type StepEnd } from '#resilience/shutdown'
 
 /** The steps of a node's shutdown, in order. */
 export interface ShutdownSteps {
-  /** Transfers leadership, while the node can still serve clients. */
-  handOver(): Promise<unknown>
-  /** Stops accepting connections. */
+  /** Stops accepting connections and requests from clients. */
   refuse(): Promise<unknown>
-  /** Answers pending requests, and closes the client connections. */
-  drain(): Promise<unknown>
+  /** Answers the clients' requests. A leader does so before it hands over, or they would wait for the election. */
+  answer(): Promise<unknown>
+  /** Transfers leadership. */
+  handOver(): Promise<unknown>
+  /** Answers the remaining requests, such as those of slow clients and those that other nodes have forwarded. */
+  finish(): Promise<unknown>
+  /** Waits for the last responses to leave. */
+  close(): Promise<unknown>
   /** Stops the backend. */
   end(): Promise<unknown>
 }
@@ -26,9 +30,11 @@ const MARGIN_MS = 20
 /** Creates the shutdown sequence without starting it. */
 export function nodeShutdown(clock: Clock, stop: ShutdownSteps): Shutdown {
   return new Shutdown(clock, [
-    { name: 'hand over', msMax: TRANSFER_TIMEOUT_MS + MARGIN_MS, run: () => stop.handOver() },
     { name: 'refuse connections', msMax: MARGIN_MS, run: () => stop.refuse() },
-    { name: 'answer clients', msMax: DRAIN_TIMEOUT_MS + MARGIN_MS, run: () => stop.drain() },
+    { name: 'answer clients', msMax: ANSWER_TIMEOUT_MS + MARGIN_MS, run: () => stop.answer() },
+    { name: 'hand over', msMax: TRANSFER_TIMEOUT_MS + MARGIN_MS, run: () => stop.handOver() },
+    { name: 'finish requests', msMax: DRAIN_TIMEOUT_MS + FINISH_TIMEOUT_MS + MARGIN_MS, run: () => stop.finish() },
+    { name: 'close connections', msMax: DRAIN_TIMEOUT_MS + MARGIN_MS, run: () => stop.close() },
     { name: 'end', msMax: MARGIN_MS, run: () => stop.end() },
   ])
 }

@@ -110,6 +110,11 @@ export class Pipeline {
     return this.#unsettled === 0
   }
 
+  /** Whether a command is waiting for the service. A deferred query is waiting for the client instead. */
+  get isExecuting(): boolean {
+    return this.#unsettled > this.#deferred.length
+  }
+
   /** Whether the connection must submit no more commands until it has written some replies. */
   get isFull(): boolean {
     if (this.#deferredFrom !== NONE_DEFERRED || this.#deferred.length > 0) return true

@@ -89,6 +89,7 @@ function shardedBackend(
       if (cluster.places.length === 0) return [{ reason: 'this server has no shard map yet' }]
       return (await Promise.all([probeGroup(clock, cluster.own), shards.probe()])).flat()
     },
+    hasQuorum: () => cluster.hasQuorum,
     handOver: (to) => cluster.handOver(to),
     async stop() {
       masterHistory.stop()

@@ -226,6 +226,15 @@ export class ShardedNode implements HttpService, Shards, ClusterView {
     await Promise.all(Array.from(this.#options.local.all.values(), ({ replica }) => replica.stop()))
   }
 
+  /**
+   * Whether any shard with requests in flight has a quorum. If no local replica has requests, they were forwarded to
+   * other nodes, and the cluster-wide group decides.
+   */
+  get hasQuorum(): boolean {
+    const busy = [...this.#options.local.all.values()].filter(({ replica }) => replica.requestsInFlight > 0)
+    return busy.length > 0 ? busy.some(({ replica }) => replica.hasQuorum) : this.own.hasQuorum
+  }
+
   async handOver(to?: ServerId): Promise<void> {
     const shards = Array.from(this.#options.local.all.values(), ({ replica }) => {
       const successor = to && replica.members.find((each) => nodeOf(each) === to)

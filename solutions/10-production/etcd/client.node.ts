@@ -117,6 +117,11 @@ export class EtcdClient {
     return new Map(results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : [])))
   }
 
+  /** Whether the latest attempt to connect has failed at every server. */
+  get isDown(): boolean {
+    return this.#servers.every(({ isDown }) => isDown)
+  }
+
   /** Moves on to the next server in the list, so that later requests try that server first. */
   rotateEndpoint(): void {
     this.#first = (this.#first + 1) % this.#servers.length

@@ -44,6 +44,11 @@ export class EtcdConnection {
     return this.#clusterId
   }
 
+  /** Whether the latest attempt to connect has failed. */
+  get isDown(): boolean {
+    return this.#client.getChannel().getConnectivityState(false) === connectivityState.TRANSIENT_FAILURE
+  }
+
   /** Resolves when a request can be sent. Otherwise rejects with an `EtcdFailure`, and nothing was sent. */
   async connect(dueMs: number): Promise<void> {
     if (this.#client.getChannel().getConnectivityState(true) === connectivityState.READY) return

@@ -94,6 +94,7 @@ export class EtcdNode {
         return reason === undefined ? [] : [{ reason }]
       },
       spaceAlarm: () => this.#spaceAlarm(),
+      hasQuorum: () => changes.status.leader !== undefined && !this.#client.isDown,
       handOver: async () => {},
       stop: async () => {
         changes.stop()

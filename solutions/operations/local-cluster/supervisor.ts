@@ -47,7 +47,7 @@ export const RESTART_MS = 1_000
 export const FULL_MS = 3_000
 
 /** How long a program may take to stop before it is killed. */
-export const STOP_MS_MAX = 900
+export const STOP_MS_MAX = 9_000
 
 /** The error with which the actor fails when the program exits. */
 class ProgramEnded extends Error {

@@ -9,7 +9,7 @@ import { syncHandler } from '#key-value-service/http/route'
 import { formatAddress } from '#networking/transport'
 import { serveNode } from './served-node.ts'
 
-test('a node that is asked to stop is not ready at once, and serves until it has transferred its leadership', async () => {
+test('a node that is asked to stop rejects requests at once, and stays alive while it transfers its leadership', async () => {
   let transfer = () => {}
   const transferred = new Promise<void>((resolve) => {
     transfer = resolve
@@ -19,7 +19,7 @@ test('a node that is asked to stop is not ready at once, and serves until it has
     Promise.all(['/health', '/ready', '/keys'].map(async (path) => (await ask(`GET ${path}`)).status))
   expect(await statuses()).toEqual([200, 200, 200])
   const stopped = stop()
-  expect(await statuses()).toEqual([200, 503, 200])
+  expect(await statuses()).toEqual([200, 503, 503])
   transfer()
   await stopped
   expect(await statuses()).toEqual([200, 503, 503])

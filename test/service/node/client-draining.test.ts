@@ -1,16 +1,14 @@
 /** How a node drains its client connections at shutdown. */
 import { expect, test } from 'vitest'
-import { ClientDrain, DRAIN_TIMEOUT_MS } from '#key-value-service/process/drain'
+import { ABORT_AFTER_MS, ClientDrain } from '#key-value-service/process/drain'
 import { respApi } from '#key-value-service/redis/connection'
 import type { OutcomeCallback, Service } from '#key-value-service/service'
 import { macrotask } from '#message-passing/macrotask'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import type { Connection, ConnectionEvents } from '#networking/transport'
 
-/**
- * Connects a client whose requests the test completes. It closes when the node does, unless `staysConnected` is set.
- */
-function connected(staysConnected = false) {
+/** Connects a client whose requests the test completes. It closes when the node does. */
+function connected() {
   const actions: string[] = []
   const clients = new ClientDrain()
   const clock = new VirtualClock()
@@ -29,7 +27,7 @@ function connected(staysConnected = false) {
     write: (bytes) => actions.push(new TextDecoder().decode(bytes).trim()) > 0,
     end: () => {
       actions.push('end')
-      if (!staysConnected) queueMicrotask(() => events?.onClose(undefined))
+      queueMicrotask(() => events?.onClose(undefined))
     },
     abort: ({ message }) => actions.push(message),
     pause: () => {},
@@ -68,16 +66,13 @@ test('an idle client is disconnected at once', async () => {
   expect(actions).toEqual(['end'])
 })
 
-test.each([
-  ['a request that never completes', false, ['the node is shutting down']],
-  ['a client that does not disconnect', true, ['end', 'the node is shutting down']],
-])('%s delays the shutdown by half a second', async (_, staysConnected, expected) => {
-  const { notes: actions, clock, send, close } = connected(staysConnected)
-  if (!staysConnected) send('SET one 1\r\n')
+test('a connection whose request never completes is aborted in the end', async () => {
+  const { notes: actions, clock, send, close } = connected()
+  send('SET one 1\r\n')
   const closed = close()
-  await clock.advance(DRAIN_TIMEOUT_MS - 1)
-  expect(actions).toEqual(expected.slice(0, -1))
+  await clock.advance(ABORT_AFTER_MS - 1)
+  expect(actions).toEqual([])
   await clock.advance(1)
   await closed
-  expect(actions).toEqual(expected)
+  expect(actions).toEqual(['the node is shutting down'])
 })

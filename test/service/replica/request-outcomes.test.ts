@@ -32,6 +32,19 @@ test('a node that stops reports a forwarded write as unknown, and its other requ
   expect(outcomes).toEqual({ forwarded: 'perhaps done', unsent: 'not done', read: 'not done' })
 })
 
+test('a replica has a quorum during an election, but not once it is alone', async () => {
+  const cluster = await ConfiguredCluster.start([])
+  const { leader } = cluster
+  const [last = expect.fail(), other = expect.fail()] = cluster.service.running.filter((node) => node !== leader)
+  void leader.stop()
+  const candidate = () => [last, other].find(({ status }) => status.role === 'candidate')
+  for (let ms = 0; ms < 1_500 && candidate() === undefined; ms++) await cluster.pass(1)
+  expect(candidate()?.hasQuorum).toBe(true)
+  void other.stop()
+  await cluster.pass(1_500)
+  expect(last.hasQuorum).toBe(false)
+})
+
 test('a forwarded write that arrives when its leader leads again is not applied a second time', async () => {
   const cluster = await ConfiguredCluster.start([])
   const first = cluster.leader.status.id

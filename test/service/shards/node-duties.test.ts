@@ -14,7 +14,7 @@ function fakeReplica(role: string, members: readonly string[]) {
   const storage = [{ usedBytes: 5, quotaBytes: 9 }]
   const changeMembers = vi.fn((_: unknown, settle: OutcomeCallback) => settle({ kind: 'not done', reason: 'is busy' }))
   const status = { role, members, storage, keys: { count: 3, expiring: 1 } }
-  return { status, members, changeMembers, requestsInFlight: 2, handOver: vi.fn(), stop: vi.fn() }
+  return { status, members, changeMembers, requestsInFlight: 2, hasQuorum: true, handOver: vi.fn(), stop: vi.fn() }
 }
 
 /** Node a leads shard 0, and is leaving shard 1. It was joining shard 2, and was removed from shard 3. */
@@ -47,6 +47,18 @@ function ask(routes: Routes, method: 'GET' | 'POST', path: string, body?: object
   const call = { query: '', body: new TextEncoder().encode(JSON.stringify(body)) }
   return new Promise((resolve) => routes[path]?.[method]?.(Object(call), resolve))
 }
+
+test('a node has a quorum if a shard with requests in flight has one, or else if the cluster has one', async () => {
+  const { node, own, leading, leaving } = await setUp()
+  leading.hasQuorum = false
+  expect(node.hasQuorum).toBe(true)
+  leaving.requestsInFlight = 0
+  expect(node.hasQuorum).toBe(false)
+  leading.requestsInFlight = 0
+  expect(node.hasQuorum).toBe(true)
+  own.hasQuorum = false
+  expect(node.hasQuorum).toBe(false)
+})
 
 test('a restart resumes a replica that was joining, and does not take a removed replica for a lost one', async () => {
   const { local, start } = await setUp()

@@ -151,6 +151,16 @@ etcdTest('a lost response makes the outcome unknown, and the write is not applie
   expect(listener.seen).toEqual(['a=1', 'a=2', 'a=3'])
 })
 
+etcdTest('a node learns that etcd is down long before its requests time out', async () => {
+  const [address = expect.fail('expected one server')] = servers?.addresses ?? []
+  const proxy = await FaultProxy.before(address)
+  const { backend, update } = await open([proxy.address])
+  await update(set('a', '1'))
+  expect(backend.hasQuorum?.()).toBe(true)
+  await proxy[Symbol.asyncDispose]()
+  await vi.waitFor(() => expect(backend.hasQuorum?.()).toBe(false), { timeout: 3_000 })
+})
+
 etcdTest('a watch that has missed compacted changes ends with compacted', async () => {
   const [address = expect.fail('expected one server')] = servers?.addresses ?? []
   await using proxy = await FaultProxy.before(address)
