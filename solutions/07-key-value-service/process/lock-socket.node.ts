@@ -16,9 +16,6 @@ import { PRIVATE_FILE_MODE } from '#raft/disk/open-file.node'
 
 const SOCKET_NAME = /^lock\.([\w-]{1,64})\.socket$/
 
-/** The paths of the sockets on which this process listens. */
-const listening = new Set<string>()
-
 /**
  * Listens on the socket of `holder`, which is this process, and returns a function that deletes the socket. Does
  * nothing if the system or the file system has no such sockets. Rejects with `DirectoryRefused` if the socket exists.
@@ -36,15 +33,14 @@ export async function listenAsHolder(directory: string, holder: string): Promise
     throw new DirectoryRefused('IN_USE', directory, `is used by process ${process.pid}`)
   }
   server.on('error', () => {}) // The caller has connected even if this process fails to accept the connection.
-  if (listening.size === 0) process.on('exit', deleteOwnSockets)
-  listening.add(path)
+  const onExit = () => deleteAtExit(path)
+  process.on('exit', onExit)
   await chmod(path, PRIVATE_FILE_MODE).catch(() => {}) // Some file systems have no modes.
   let isOpen = true
   return () => {
     if (!isOpen) return
     isOpen = false
-    listening.delete(path)
-    if (listening.size === 0) process.off('exit', deleteOwnSockets)
+    process.off('exit', onExit)
     server.close() // This deletes the socket by its path, so the descriptor must still be open.
     closeSync(descriptor)
   }
@@ -79,17 +75,15 @@ export async function deleteStaleSockets(directory: string, own: string): Promis
 }
 
 /**
- * Some programs cannot copy a directory that contains a socket, so an exiting process deletes its sockets. It keeps
- * them while a file operation is pending, because the lock must outlast the last write.
+ * Some programs cannot copy a directory that contains a socket, so an exiting process deletes its socket. It keeps the
+ * socket while a file operation is pending, because the lock must outlast the last write.
  */
-function deleteOwnSockets(): void {
+function deleteAtExit(path: string): void {
   if (process.getActiveResourcesInfo().some((name) => name.startsWith('FSReq'))) return
-  for (const path of listening) {
-    try {
-      unlinkSync(path)
-    } catch {
-      // The next holder deletes the socket, if it still exists.
-    }
+  try {
+    unlinkSync(path)
+  } catch {
+    // The next holder deletes the socket, if it still exists.
   }
 }
 
