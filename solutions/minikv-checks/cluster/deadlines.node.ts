@@ -33,6 +33,24 @@ async function requireHundredClients(cluster: Cluster, node: string): Promise<vo
   cluster.lab.fail('a healthy cluster serves 100 clients at once', seen)
 }
 
+/** A pipelined batch may count as one command, but each of its commands needs a reply. */
+async function requirePipelineReplies(cluster: Cluster, node: string): Promise<void> {
+  const { lab } = cluster
+  const commands = [
+    ['SET', 'p', '1'],
+    ['SET', 'p', '2'],
+  ]
+  lab.note(`another client pipelines two SETs to ${node}`)
+  const client = lab.connect(node, { ...CROWD, isUnrecorded: true, timeoutMs: commands.length * DEADLINE_MS })
+  const replies = await client.pipeline(commands)
+  client.close()
+  if (replies.some(isUnanswered))
+    lab.fail(
+      'each refused command gets its own reply',
+      `At ${node}, the two SETs got ${replies.map(showReply).join(' and ')}.`,
+    )
+}
+
 /** Sends more commands than may wait to a node that can't get them committed. Returns how many got `NOTDONE`. */
 async function requireShedding(cluster: Cluster, node: string): Promise<number> {
   const { lab } = cluster
@@ -48,7 +66,7 @@ async function requireShedding(cluster: Cluster, node: string): Promise<number> 
       `After 500 ms, only ${notDone} of the 600 clients had got NOTDONE.`,
     )
   lab.aimsAt('the node is full of commands that wait for their deadlines', notDone === 100)
-  await replies
+  await Promise.all([replies, requirePipelineReplies(cluster, node)])
   return notDone
 }
 

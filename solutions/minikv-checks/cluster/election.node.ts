@@ -167,6 +167,27 @@ export const ELECTION_CHECKS: readonly Check[] = [
     },
   }),
   scenario({
+    name: "a candidate's votes do not count in its next election",
+    checkpoint: 6,
+    seeds: 2,
+    size: [5, 4],
+    async run(cluster) {
+      const { lab, monitor } = cluster
+      const [one = '', other = '', late = ''] = cluster.others()
+      lab.note(`only ${one} and ${other} start`)
+      await cluster.start(one, other)
+      const candidate = (await nextCandidate(cluster, [one, other])) ?? one
+      await lab.sleep(ROUND_MS)
+      cluster.crash('kill', candidate === one ? other : one)
+      await lab.sleep(ROUND_MS)
+      const term = monitor.term(candidate)
+      if (!(await lab.until(() => monitor.term(candidate) > term, cluster.patienceMs))) return
+      lab.note(`${candidate} has started its next election, and ${late} starts`)
+      await cluster.start(late)
+      await requireNoWinner(cluster, [candidate, late])
+    },
+  }),
+  scenario({
     name: 'three nodes elect one leader, and keep it',
     checkpoint: 7,
     seeds: 2,

@@ -169,6 +169,15 @@ export const FIRST_WRITE_CHECKS: readonly Check[] = [
     },
   }),
   scenario({
+    name: 'the followers get a value of 1,000,000 bytes that are not text',
+    checkpoint: 4,
+    seeds: 1,
+    async run(cluster) {
+      await boot(cluster)
+      await serve(cluster, 'SET', 'x', '\0'.repeat(1_000_000)) // JSON needs six bytes for each
+    },
+  }),
+  scenario({
     name: "a new leader's entry replaces one that the old leader had alone",
     checkpoint: 5,
     seeds: 2,

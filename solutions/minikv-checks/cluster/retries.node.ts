@@ -67,13 +67,17 @@ export async function releaseRetry(cluster: Cluster, writing: Promise<unknown>):
   lab.aimsAt('the log gets a second copy of the request', requestsAfter(cluster, await cluster.leader(), index) > 0)
 }
 
-/** Has a follower send `INCR n`, and keeps it from learning that the others commit it. Resolves before the reply. */
-async function commitUnseen(cluster: Cluster, follower: string): Promise<{ readonly writing: Promise<string> }> {
+/** Has a follower send a write, and keeps it from learning that the others commit it. Resolves before the reply. */
+async function commitUnseen(
+  cluster: Cluster,
+  follower: string,
+  command: Command = ['INCR', 'n'],
+): Promise<{ readonly writing: Promise<string> }> {
   const leader = await cluster.leader()
   await warmUp(cluster, follower)
   const index = lastIndexAt(cluster, leader)
   cluster.block(cluster.others(follower), [follower])
-  const writing = cluster.send(follower, 'INCR', 'n')
+  const writing = cluster.send(follower, ...command)
   await cluster.lab.sleep(COMMIT_MS)
   cluster.lab.aimsAt('the first attempt is committed', commitIndexAt(cluster, leader) > index)
   return { writing }
@@ -174,6 +178,28 @@ export const RETRY_CHECKS: readonly Check[] = [
       const { writing } = await commitUnseen(cluster, follower)
       keepBehind(cluster, follower)
       if (variant(seed, ['same leader', 'next leader']) === 'next leader') await cluster.reboot('kill', leader)
+      await releaseRetry(cluster, writing)
+      await read(cluster, 'n')
+    },
+  }),
+  scenario({
+    name: "a retried SET or DEL doesn't undo another client's later write",
+    seeds: 2,
+    promise: ONCE,
+    async run(cluster, seed) {
+      const [, follower] = await boot(cluster)
+      await serve(cluster, 'SET', 'n', '1')
+      const { writing } = await commitUnseen(
+        cluster,
+        follower,
+        variant(seed, [
+          ['SET', 'n', '2'],
+          ['DEL', 'n'],
+        ]),
+      )
+      keepBehind(cluster, follower)
+      await read(cluster, 'n')
+      await serve(cluster, 'SET', 'n', '3')
       await releaseRetry(cluster, writing)
       await read(cluster, 'n')
     },

@@ -121,13 +121,14 @@ export const POWER_FAILURE_CHECKS: readonly Check[] = [
     },
   }),
   simulated({
-    name: 'a torn write of a long value is dropped too',
-    seeds: 2,
+    name: 'a torn write is also dropped if it is long, or the very first',
+    seeds: 4,
     isExhaustive: true,
     run: async (lab) => {
       const prompt = await Prompt.start(lab)
-      await prompt.send(['SET', 'a', '1'])
-      await tearWrite(lab, prompt, 70_000, lab.sim.seed % 2 === 0, 150_000)
+      const [isFirst, hasZeros] = [(lab.sim.seed - 1) % 4 >= 2, lab.sim.seed % 2 === 0]
+      await prompt.send(isFirst ? ['GET', 'a'] : ['SET', 'a', '1'])
+      await (isFirst ? tearWrite(lab, prompt, -40, hasZeros) : tearWrite(lab, prompt, 70_000, hasZeros, 150_000))
       await runLives(lab, [untilPowerFails('GET b', 'INCR a')])
     },
   }),

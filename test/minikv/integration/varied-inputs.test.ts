@@ -1,5 +1,6 @@
-/** The checks on our program with mistakes that show only at some size, port, term or index, or after a second change. */
+/** The checks on our program with mistakes that show only at some size, port, term or index, or the second time. */
 import { expect, test } from 'vitest'
+import { isBefore } from '#minikv-checks/step-order'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
 import { exhaustiveUnless } from '../../harness/exhaustive.ts'
@@ -34,6 +35,20 @@ function asText(file: string, left: string, operator: string, right: string): Ed
 }
 
 const MISTAKES: readonly Mistake[] = [
+  {
+    mistake: 'keeps the torn tail of a log without records',
+    step: '2b',
+    names: /very first/,
+    edit: ['log.ts', 'await fs.truncate(', 'if (records.length > 0) await fs.truncate('],
+    says: /survives a power failure/,
+  },
+  {
+    mistake: 'cuts off only a short torn tail',
+    step: '2b',
+    names: /very first/,
+    edit: ['log.ts', 'await fs.truncate(', 'if ((await file.stat()).size - length < 65_536) await fs.truncate('],
+    says: /survives a power failure/,
+  },
   {
     mistake: 'always listens on port 6401',
     step: '3a.1',
@@ -87,6 +102,18 @@ const MISTAKES: readonly Mistake[] = [
     says: /its own vote is a majority/,
   },
   {
+    mistake: 'keeps its votes for its next election',
+    step: '5a.6',
+    program: '5a',
+    names: /next election/,
+    edit: [
+      'election.ts',
+      "node.role = { name: 'candidate'",
+      "if (node.role.name !== 'candidate') node.role = { name: 'candidate'",
+    ],
+    says: /of 5 nodes could vote for it/,
+  },
+  {
     mistake: 'compares terms as text, with PreVote',
     step: '5a.7',
     program: '7e',
@@ -116,6 +143,17 @@ const MISTAKES: readonly Mistake[] = [
     says: /^Broken promise/,
   },
   {
+    mistake: "limits a peer's message to 4 MiB",
+    step: '5b.4',
+    names: /not text/,
+    edit: [
+      'peers.ts',
+      'input = input.subarray(length)',
+      "input = input.subarray(length)\nif (input.length > 2 ** 22) throw new Error('too long')",
+    ],
+    says: /SET x .*1000000 bytes/,
+  },
+  {
     mistake: 'compares last terms as text',
     step: '5b.7',
     names: /reaches 10/,
@@ -128,6 +166,31 @@ const MISTAKES: readonly Mistake[] = [
     names: /reaches 10/,
     edit: asText('election.ts', 'theirs.lastIndex', '>=', 'ours.lastIndex'),
     says: LOST_WRITE,
+  },
+  {
+    mistake: 'refuses a pipeline with one reply',
+    step: '6a.2',
+    names: /overloaded/,
+    edit: ['load-shedder.ts', 'commands.map(() => error)', '[error]'],
+    says: /pipelines two SETs/,
+  },
+  {
+    mistake: 'applies a retried SET again',
+    step: '6b',
+    names: /retried SET/,
+    edit: [
+      'state-machine.ts',
+      'this.#appliedIds.add(',
+      "if (request.commands.some(({ name }) => name === 'INCR')) this.#appliedIds.add(",
+    ],
+    says: /applies at most once/,
+  },
+  {
+    mistake: 'handles only its first signal',
+    step: '6c',
+    names: /second signal/,
+    edit: ['main.ts', 'process.on(signal,', 'process.once(signal,'],
+    says: /after SIGINT, a node exits with code 0/,
   },
   {
     mistake: 'never sends a value that is larger than a piece',
@@ -221,7 +284,7 @@ const MISTAKES: readonly Mistake[] = [
 
 for (const { mistake, step, program = step, names, edit, says } of MISTAKES)
   test(`checkpoint ${step} fails a program that ${mistake}`, exhaustiveUnless(IN_GATE.includes(step)), async () => {
-    const folder = folderWith(programAfter(root, program), [edit, PUBLISH_NOTHING])
+    const folder = folderWith(programAfter(root, program), isBefore(program, '5a') ? [edit] : [edit, PUBLISH_NOTHING])
     const { checks } = await checkStep({ folder, step, only: true, names, skipsShrinking: true })
     expect(checks.find(({ state }) => state === 'failed')?.failure?.text.replace(/\s+/g, ' ')).toMatch(says)
   })
