@@ -45,6 +45,8 @@ export function faultInjectionRoutes(
       // A cut can abort the connection that carries its own response. The retry then uses the node's client port.
       return respond(act === 'cut' && response.status >= 500 ? await forward() : response)
     }
+    // The retry of a forwarded cut finds the node cut off already, and is no second event.
+    if (act === 'cut' && from === undefined && playground.network.isCut) return respond(empty(204))
     const text = act === 'fill' ? injectDiskFull(id, playground, room) : setLinks(id, playground, act === 'cut', from)
     eventLog.record({ atMs: Date.now(), text })
     respond(empty(204))

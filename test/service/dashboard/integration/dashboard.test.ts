@@ -333,6 +333,12 @@ describe('a node’s dashboard', () => {
     expect((await post('/playground', { node: 'b', act: 'hug' })).status).toBe(400)
   })
 
+  test('records one event if a cut arrives twice, as its retry does', async () => {
+    for (const act of ['cut', 'cut', 'join', 'cut']) await post('/playground', { node: 'b', act })
+    const { events }: Report = await (await request('/dashboard/node')).json()
+    expect(events.map(({ text }) => text)).toEqual(['b was cut off', 'b was reconnected', 'b was cut off'])
+  })
+
   test('cuts one link without affecting the others', async () => {
     const report = async () => (await request('/dashboard/node')).json()
     expect((await post('/playground', { node: 'b', act: 'cut', from: 'a' })).status).toBe(204)
