@@ -52,17 +52,10 @@ test('a reader starts the weekend, gives a wrong answer, reloads, fixes it and c
   await page.locator('.cm-focused .cm-activeLine', { hasText: 'wrong' }).waitFor()
   expect(await violations(page, { within: '.minikv-workspace' })).toEqual([])
 
-  const stay = page.getByText('You stay at checkpoint 5a.4')
-  await press(page, 'Begin 5a.5')
-  await stay.waitFor()
-  await verdict(page, /5a.4 fails/)
-  await page.locator('.minikv-workspace').scrollIntoViewIfNeeded()
-
   const heard = await spoken(page)
   await replaceText(page, `// mine\n${solutionOf('5a.4')}`)
   await verdict(page, /5a.4 passes$/)
   expect(await heard()).toEqual(['Checkpoint 5a.4 passes'])
-  expect(await stay.count()).toBe(0)
   await page.getByText('No type errors').waitFor()
   await press(page, 'Watch your cluster')
   await page.locator('[data-playground="5a.4"] .cluster-row').first().waitFor()
@@ -106,6 +99,29 @@ test('two tabs and another editor agree, and Start again undoes our solution', {
   await page.getByRole('textbox', { name: 'chapters/minikv/raft.ts, read-only' }).waitFor()
   await press(page, 'election.ts')
   await page.getByRole('textbox', { name: ELECTION, exact: true }).waitFor()
+})
+
+test('a refusal to leave a checkpoint goes when its checks pass again', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async () => {
+  await startAt('5a.4')
+  const stub = local.site.read(ELECTION)
+  local.site.write(ELECTION, solutionOf('5a.4'))
+  const { page, complaints } = await open(PAGE)
+  await verdict(page, /5a.4 passes$/)
+  await page.route('**/@minikv/5a.5/next', (route) => {
+    local.site.write(ELECTION, stub.replaceAll(/throw .*/g, "throw new Error('wrong')")) // another editor saves first
+    return route.continue()
+  })
+  await press(page, 'Begin 5a.5')
+  const stay = page.getByText('You stay at checkpoint 5a.4')
+  await stay.waitFor()
+  await verdict(page, /5a.4 fails/)
+  local.site.write(ELECTION, solutionOf('5a.4'))
+  await verdict(page, /5a.4 passes$/)
+  expect(await stay.count()).toBe(0)
+  expect(complaints.splice(0).join()).toContain('409')
 })
 
 test('reading ahead, an outdated button, another origin and a save of a given file change nothing', async () => {
