@@ -5,6 +5,7 @@
 import { createInterface } from 'node:readline'
 import { openDataDirectory } from '#key-value-service/process/data-directory.node'
 
+process.setMaxListeners(0) // each lock adds an exit listener
 console.log('ready')
 for await (const path of createInterface({ input: process.stdin })) {
   await openDataDirectory(path, { cluster: 'blue', id: 'a', members: ['a'] }).then(
