@@ -19,6 +19,8 @@ const OPTIONS = {
   'grpc.max_receive_message_length': -1, // a page of long values exceeds the default of 4 MiB
 }
 
+const CLOSED = 'the client was closed'
+
 const CONNECT_TIMEOUT_MS = 500
 /** The deadline of the request that only fetches the latest connection error from grpc-js. */
 const PROBE_TIMEOUT_MS = 100
@@ -31,6 +33,9 @@ export class EtcdConnection {
   readonly address: string
   readonly #tls: EtcdTls | undefined
   readonly #client: Client
+  /** Ends the waits for a connection. grpc-js keeps them waiting until their deadline, even after `close`. */
+  readonly #connecting = new Set<(error?: Error) => void>()
+  #isClosed = false
   #clusterId: bigint | undefined
 
   constructor(address: Address, tls: EtcdTls | undefined) {
@@ -54,7 +59,15 @@ export class EtcdConnection {
     if (this.#client.getChannel().getConnectivityState(true) === connectivityState.READY) return
     this.#clusterId = undefined // another server may have this address now
     const deadline = Math.min(dueMs, Date.now() + CONNECT_TIMEOUT_MS)
-    const error = await new Promise((resolve) => this.#client.waitForReady(deadline, resolve))
+    const error = await new Promise((resolve) => {
+      const end = (failure?: Error) => {
+        this.#connecting.delete(end)
+        resolve(failure)
+      }
+      if (this.#isClosed) return end(new Error(CLOSED))
+      this.#connecting.add(end)
+      this.#client.waitForReady(deadline, end)
+    })
     if (error === undefined) return
     throw new EtcdFailure(UNAVAILABLE, `cannot connect to etcd at ${this.address}: ${await this.#cause()}`, false)
   }
@@ -102,7 +115,9 @@ export class EtcdConnection {
   }
 
   close(): void {
+    this.#isClosed = true
     this.#client.close()
+    for (const end of this.#connecting) end(new Error(CLOSED))
   }
 
   /**
@@ -110,8 +125,8 @@ export class EtcdConnection {
    * makes a harmless call to get that status.
    */
   async #cause(): Promise<string> {
+    if (this.#isClosed) return CLOSED
     const state = this.#client.getChannel().getConnectivityState(false)
-    if (state === connectivityState.SHUTDOWN) return 'the client was closed'
     const failure =
       state === connectivityState.TRANSIENT_FAILURE
         ? await this.call(status, {}, undefined, Date.now() + PROBE_TIMEOUT_MS).catch((error: unknown) => error)

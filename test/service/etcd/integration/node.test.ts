@@ -11,10 +11,12 @@ import { restore } from '#key-value-service/store/snapshot'
 import type { WatchEnd, Watcher } from '#key-value-service/watch/watches'
 import type { Batch } from '#key-value-service/watch-cursor'
 import { RealClock } from '#message-passing/clock.node'
+import { macrotask } from '#message-passing/macrotask'
 import type { Address } from '#networking/transport'
 import { backUp, restoreFromFile } from '#operations/backup/backup.node'
 import { EtcdNode } from '#production/etcd/etcd-node.node'
 import { fromText, inText } from '../../../07-key-value-service/fixtures/store-bytes.ts'
+import { observe } from '../../../harness/observe.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { inProcessNode } from '../../backup/in-process-node.ts'
 import { PromptService } from '../../redis/redis-client.ts'
@@ -151,15 +153,23 @@ etcdTest('a lost response makes the outcome unknown, and the write is not applie
   expect(listener.seen).toEqual(['a=1', 'a=2', 'a=3'])
 })
 
-etcdTest('a node learns that etcd is down long before its requests time out', async () => {
-  const [address = expect.fail('expected one server')] = servers?.addresses ?? []
-  const proxy = await FaultProxy.before(address)
-  const { backend, update } = await open([proxy.address])
-  await update(set('a', '1'))
-  expect(backend.hasQuorum?.()).toBe(true)
-  await proxy[Symbol.asyncDispose]()
-  await vi.waitFor(() => expect(backend.hasQuorum?.()).toBe(false), { timeout: 3_000 })
-})
+etcdTest(
+  'a node learns that etcd is down long before its requests time out, and its stop fails them at once',
+  async () => {
+    const [address = expect.fail('expected one server')] = servers?.addresses ?? []
+    const proxy = await FaultProxy.before(address)
+    const { backend, update } = await open([proxy.address])
+    await update(set('a', '1'))
+    expect(backend.hasQuorum?.()).toBe(true)
+    await proxy[Symbol.asyncDispose]()
+    await vi.waitFor(() => expect(backend.hasQuorum?.()).toBe(false), { timeout: 3_000 })
+    const pending = observe(update(set('a', '2')))
+    await macrotask()
+    await backend.stop()
+    await macrotask()
+    expect(pending.state).toBe('done')
+  },
+)
 
 etcdTest('a watch that has missed compacted changes ends with compacted', async () => {
   const [address = expect.fail('expected one server')] = servers?.addresses ?? []
