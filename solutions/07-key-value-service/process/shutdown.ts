@@ -12,11 +12,11 @@ import { Shutdown, type StepEnd } from '#resilience/shutdown'
 export interface ShutdownSteps {
   /** Stops accepting connections and requests from clients. */
   refuse(): Promise<unknown>
-  /** Answers the clients' requests. A leader does so before it hands over, or they would wait for the election. */
+  /** Completes the clients' requests. A leader does so before it hands over, or they would wait for the election. */
   answer(): Promise<unknown>
   /** Transfers leadership. */
   handOver(): Promise<unknown>
-  /** Answers the remaining requests, such as those of slow clients and those that other nodes have forwarded. */
+  /** Completes the remaining requests, such as those of slow clients and those that other nodes have forwarded. */
   finish(): Promise<unknown>
   /** Waits for the last responses to leave. */
   close(): Promise<unknown>
