@@ -71,10 +71,12 @@ const ONLY_BOB = { bob: [404], ada: [401] }
 test('a backup with users is not restored into a cluster without authentication', async () => {
   const store = new PromptService()
   const node = inProcessNode(store)
-  const ask: typeof node.ask = (path, init) =>
-    node.ask(path, init).catch((error: Error) => {
+  const ask: typeof node.ask = async (path, init) => {
+    if (path === '/restore') expect.fail('the restore has begun')
+    return node.ask(path, init).catch((error: Error) => {
       throw new AdminRequestError(error.message, Number(/returned (\d+)/.exec(error.message)?.[1]))
     })
+  }
   const restoring = restoreBackup(new ClusterRequests({ ask }, new VirtualClock()), backupWithCopies(1))
   await expect(restoring).rejects.toThrow(/has users.*nothing was restored. Start the nodes with --operator/)
   expect(await (await node.ask('/keys')).json()).toMatchObject({ keys: [] })
