@@ -44,8 +44,7 @@ export async function requireNoResult(
   const mayHaveMajority = membership.mayBeMajority(reachOf(cluster, node))
   const reply = await cluster.request(node, command, { timeoutMs })
   if (mayHaveMajority || !isSuccess(reply)) return
-  const isUsual = cluster.nodes.length === 3 && cluster.members.length === 3
-  const members = isUsual ? '' : `The members were ${list(cluster.members)}. `
+  const members = cluster.nodes.length === cluster.members.length ? '' : `The members were ${list(cluster.members)}. `
   const result = `${showCommand(command)} returned ${showReply(reply)}`
   lab.fail(promise, `${members}${describeReach(cluster, node)}, and yet ${result}.`)
 }

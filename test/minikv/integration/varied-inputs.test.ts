@@ -126,7 +126,7 @@ const MISTAKES: readonly Mistake[] = [
     step: '5b.3',
     names: /one node to five/,
     edit: HALF_OF_VALUES,
-    says: /more than half of the nodes.* The members were a, b, c and d/,
+    says: /more than half of the nodes have it\. \w could reach only \w, and yet/,
   },
   {
     mistake: 'sorts match indexes as text',
