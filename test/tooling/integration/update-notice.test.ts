@@ -88,7 +88,7 @@ gateRuns().describe.each(LAST_TWO)('an update from the release %s', { timeout: 1
 
     const report = stripVTControlCharacters(updateToCommit(folder, git('rev-parse', 'newer')))
 
-    expect(report).toBe('You have the newer version.')
+    expect(report).toMatch(/^If one of your exercises [^:]*\n\nYou have the newer version\.$/)
     expect(git('status', '--porcelain')).not.toContain('mine-backup')
     if (state === 'committed') expect(git('status', '--porcelain')).toBe('')
     for (const { number, mine, text } of modules)
