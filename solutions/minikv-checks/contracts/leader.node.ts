@@ -149,6 +149,19 @@ function checkTaking(
     )
 }
 
+function checkTwoQueues(probe: Probe, ReadQueue: typeof Reads.ReadQueue, promptly: Demand): void {
+  const apart = betweenInstances(
+    promptly,
+    'A node gets a new queue each time that it becomes the leader, which must not continue with the reads and rounds of an earlier term.',
+  )
+  checkTwoInstances(probe, 'ReadQueue.add', 'round, add(read 1), takeConfirmed(round)', apart, function* () {
+    const queue = new ReadQueue()
+    yield queue.round
+    yield void queue.add(readOf('read 1'))
+    yield queue.takeConfirmed(queue.round, new FakeLog([1, TERM], 2)).map(({ request }) => request.id)
+  })
+}
+
 /** The checks of the indexes, the commit rule and reads. */
 export const LEADER_CONTRACTS: readonly Contract[] = [
   indexes('5b.3', (probe, rules, { assumes, highest }) => {
@@ -226,16 +239,7 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
 
   reads('7c.1', (probe, { ReadQueue }, demands) => {
     const { rises, laterRound, promptly } = demands
-    const apart = betweenInstances(
-      promptly,
-      'A node gets a new queue each time that it becomes the leader, which must not continue with the reads and rounds of an earlier term.',
-    )
-    checkTwoInstances(probe, 'ReadQueue.add', 'round, add(read 1), takeConfirmed(round)', apart, function* () {
-      const queue = new ReadQueue()
-      yield queue.round
-      yield void queue.add(readOf('read 1'))
-      yield queue.takeConfirmed(queue.round, new FakeLog([1, TERM], 2)).map(({ request }) => request.id)
-    })
+    checkTwoQueues(probe, ReadQueue, promptly)
     const runs = [
       ...product([[1, TERM]], sequences(TURNS, 1, 3), [2, 0]),
       ...product([[9, 10]], sequences(TURNS, 1), [1]),

@@ -164,6 +164,12 @@ class FakeLink {
   }
 }
 
+/** Lets the previous link come to rest first, so that only the cases that say so have two active links. */
+async function startLink(context: Context, ...peers: Peer[]): Promise<FakeLink> {
+  await context.probe.sleep(PAUSE_MS.most)
+  return new FakeLink(context, peers)
+}
+
 /** Comes first, because a socket that all instances share would fail the other cases for no visible reason. */
 function checkOwnSocket({ probe, module, loopback, onDemand }: Context): void {
   probe.begin(NAME, 'two links, to different peers, each call socket() for the first time')
@@ -178,22 +184,59 @@ function checkOwnSocket({ probe, module, loopback, onDemand }: Context): void {
   for (const socket of sockets) socket.destroy()
 }
 
+/** Comes last, because its healthy link stays connected. */
+async function checkHealthy(context: Context): Promise<void> {
+  const { probe, keeps, detectsSilence } = context
+  // The refusal exposes a timer that outlives its socket, and destroys the next one.
+  probe.begin(
+    NAME,
+    `the peer refuses one connection. It accepts the next, and sends a byte on it every ${KEEPALIVE_MS} ms`,
+  )
+  const recovered = await startLink(context, refusing, healthy)
+  await recovered.expectReplacement(1, false)
+  await Promise.all([probe.sleep(2 * SILENCE_MS.most), probe.stall()])
+  keeps(
+    !recovered.hasClosed(2),
+    'keep that connection, because the peer is not silent',
+    `it closed the second socket after ${recovered.lifetimeMs(2)} ms`,
+  )
+  recovered.send()
+
+  probe.begin(
+    NAME,
+    `two links. The first one's peer sends a byte every ${KEEPALIVE_MS} ms, and the second one's sends nothing`,
+  )
+  const silent = await startLink(
+    context,
+    accepting(() => {}),
+  )
+  const isClosed = await silent.wait(false, () => silent.hasClosed(1), SILENCE_MS.most)
+  await probe.sleep(SILENCE_MS.most)
+  betweenInstances(keeps, ONE_FOR_EACH_PEER)(
+    !recovered.hasClosed(2),
+    "keep the first link's connection",
+    'it closed that connection',
+  )
+  betweenInstances(detectsSilence, ONE_FOR_EACH_PEER)(
+    isClosed,
+    "destroy the second link's socket after about 1,500 ms of silence",
+    'that socket stayed open',
+  )
+  recovered.send()
+}
+
 /** The check of `Reconnector`. */
 export const RECONNECTOR_CONTRACT: Contract = contractsOf<typeof Reconnecting>('reconnector.ts')(
   '5a.3',
   (probe, module, demands) =>
     Loopback.run({ allowHalfOpen: false }, async (loopback) => {
-      const { keeps, detectsSilence } = demands
+      const { detectsSilence } = demands
       const context = { ...demands, probe, module, loopback }
-      const startLink = async (...peers: Peer[]) => {
-        await probe.sleep(PAUSE_MS.most) // the previous link comes to rest, so that only the last case has two
-        return new FakeLink(context, peers)
-      }
 
       checkOwnSocket(context)
 
       probe.begin(NAME, 'the link calls socket() twice, while the first connection is still being opened')
-      const opening = await startLink()
+      const opening = await startLink(context)
       opening.send()
       await probe.sleep(SETTLE_MS)
 
@@ -202,7 +245,7 @@ export const RECONNECTOR_CONTRACT: Contract = contractsOf<typeof Reconnecting>('
           NAME,
           `the peer ${behaviour}. ${isSending ? traffic(true) : `The link calls socket() again ${PAUSE_MS.most} ms later`}`,
         )
-        const link = await startLink(peer)
+        const link = await startLink(context, peer)
         await link.expectReplacement(1, isSending)
       }
 
@@ -210,7 +253,7 @@ export const RECONNECTOR_CONTRACT: Contract = contractsOf<typeof Reconnecting>('
         probe.begin(NAME, `the peer ${behaviour}. ${traffic(isSending)}`)
         // With two in a row, the replacement needs a timer too.
         const peers = peer === unreachable ? [peer, peer] : [peer]
-        const link = await startLink(...peers)
+        const link = await startLink(context, ...peers)
         for (let number = 1; number <= peers.length; number++) {
           const expected = 'destroy the socket after about 1,500 ms of silence'
           const isClosed = await link.wait(isSending, () => link.hasClosed(number), SILENCE_MS.most)
@@ -229,41 +272,9 @@ export const RECONNECTOR_CONTRACT: Contract = contractsOf<typeof Reconnecting>('
       }
 
       probe.begin(NAME, `the peer refuses ${REFUSALS} connections in a row. ${traffic(true)}`)
-      const refused = await startLink()
+      const refused = await startLink(context)
       for (let number = 1; number <= REFUSALS; number++) await refused.expectReplacement(number, true)
 
-      // The refusal exposes a timer that outlives its socket, and destroys the next one.
-      probe.begin(
-        NAME,
-        `the peer refuses one connection. It accepts the next, and sends a byte on it every ${KEEPALIVE_MS} ms`,
-      )
-      const recovered = await startLink(refusing, healthy)
-      await recovered.expectReplacement(1, false)
-      await Promise.all([probe.sleep(2 * SILENCE_MS.most), probe.stall()])
-      keeps(
-        !recovered.hasClosed(2),
-        'keep that connection, because the peer is not silent',
-        `it closed the second socket after ${recovered.lifetimeMs(2)} ms`,
-      )
-      recovered.send()
-
-      probe.begin(
-        NAME,
-        `two links. The first one's peer sends a byte every ${KEEPALIVE_MS} ms, and the second one's sends nothing`,
-      )
-      const silent = await startLink(accepting(() => {}))
-      const isClosed = await silent.wait(false, () => silent.hasClosed(1), SILENCE_MS.most)
-      await probe.sleep(SILENCE_MS.most)
-      betweenInstances(keeps, ONE_FOR_EACH_PEER)(
-        !recovered.hasClosed(2),
-        "keep the first link's connection",
-        'it closed that connection',
-      )
-      betweenInstances(detectsSilence, ONE_FOR_EACH_PEER)(
-        isClosed,
-        "destroy the second link's socket after about 1,500 ms of silence",
-        'that socket stayed open',
-      )
-      recovered.send()
+      await checkHealthy(context)
     }),
 )
