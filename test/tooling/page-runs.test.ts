@@ -1,6 +1,6 @@
 /** A worker may be ended as soon as it has stored a replay, which aborts any transaction that hasn't committed. */
-import { setImmediate } from 'node:timers/promises'
 import { afterEach, expect, test, vi } from 'vitest'
+import { macrotask } from '#message-passing/macrotask'
 import { keepRun } from '../../.vitepress/theme/replay/page-runs.ts'
 
 afterEach(() => void vi.unstubAllGlobals())
@@ -31,7 +31,7 @@ test.each([
     () => 'stored',
     () => 'failed',
   )
-  expect(await Promise.race([outcome, setImmediate('waiting')])).toBe('waiting')
+  expect(await Promise.race([outcome, macrotask().then(() => 'waiting')])).toBe('waiting')
   transaction[ending]?.()
   expect(await outcome).toBe(expected)
 })
