@@ -11,7 +11,6 @@ import { ConfigLoader } from '#key-value-service/config/load-config.node'
 import { limitHeapGrowth, planMemory } from '#key-value-service/config/max-memory.node'
 import type { NodeConfig } from '#key-value-service/config/node-config'
 import { DEFAULT_COPIES } from '#key-value-service/config/storage-layout'
-import { enforceAuthentication, modeWithoutAuthorizer } from '#key-value-service/node/authentication-record'
 import { compose } from '#key-value-service/node/compose'
 import type {
   BackendContext,
@@ -26,6 +25,7 @@ import { outgrownSettingsCheck, rejectUnsafeGrowth } from '#key-value-service/no
 import { DiskProbe, probeGroup } from '#key-value-service/node/readiness'
 import { NodeServers } from '#key-value-service/node/servers.node'
 import { enforceAuthenticationIn } from '#key-value-service/process/authentication-file.node'
+import { enforceAuthentication, modeWithoutAuthorizer } from '#key-value-service/process/authentication-record'
 import { type DataDirectory, openDataDirectory } from '#key-value-service/process/data-directory.node'
 import { DirectoryRefused } from '#key-value-service/process/data-directory-errors'
 import { EXIT, exitStatusOf } from '#key-value-service/process/exit-codes'

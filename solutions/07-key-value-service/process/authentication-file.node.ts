@@ -9,7 +9,7 @@ import {
   type AuthenticationMode,
   type AuthenticationRecord,
   enforceAuthentication,
-} from '#key-value-service/node/authentication-record'
+} from '#key-value-service/process/authentication-record'
 import { isInitialized } from '#key-value-service/process/data-directory.node'
 import { DirectoryRefused } from '#key-value-service/process/data-directory-errors'
 import { NodeDisk } from '#raft/disk/disk.node'

@@ -1,6 +1,6 @@
 /** The key in etcd that records that a cluster's nodes authenticate their clients. */
 import { UsageError } from '#key-value-service/address'
-import { AUTHENTICATION_RECORD, type AuthenticationRecord } from '#key-value-service/node/authentication-record'
+import { AUTHENTICATION_RECORD, type AuthenticationRecord } from '#key-value-service/process/authentication-record'
 import { fromBinaryString } from '#key-value-service/store/binary-string'
 import type { EtcdClient } from '#production/etcd/client.node'
 import type { Operation } from '#production/etcd/messages'
