@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Install, SnapshotReply } from '#minikv/messages'
 import type { Snapshot } from '#minikv/snapshot'
 import type * as Receiver from '#minikv/snapshot-receiver'
-import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
+import { type Contract, contractsOf, type Demand } from '#minikv-checks/contracts/contract'
 import { agreementOf, canCoexist, FakeLog, LOGS, showLog, TWO_DIGIT_LOG } from '#minikv-checks/contracts/fake-log'
 import { product, range, sequences } from '#minikv-checks/contracts/inputs'
 import { type Probe, show } from '#minikv-checks/contracts/probe.node'
@@ -89,6 +89,46 @@ function receiverFor(probe: Probe, module: typeof Receiver): (log: FakeLog, piec
   }
 }
 
+function checkTwoReceivers(probe: Probe, module: typeof Receiver, discards: Demand): void {
+  const apart = betweenInstances(
+    discards,
+    'Raft creates a new receiver for each term, so that it never mixes the pieces from two leaders.',
+  )
+  const input = 'accept, with each of the three pieces of a snapshot in order'
+  checkTwoInstances(probe, NAME, input, apart, function* () {
+    const [receiver, log] = [new module.SnapshotReceiver(), new FakeLog([])]
+    for (const offset of range(0, 2)) yield receiver.accept(log, installOf(2, offset, offset + 1))
+  })
+}
+
+function checkLargeSnapshot(probe: Probe, module: typeof Receiver, assembles: Demand, counts: Demand): void {
+  const total = LARGE.pieces * LARGE.commandsPerPiece
+  probe.begin(
+    NAME,
+    `a snapshot of ${total} commands arrives in ${LARGE.pieces} pieces, in order. A copy of the second follows the third`,
+  )
+  const [receiver, log] = [new module.SnapshotReceiver(), new FakeLog([])]
+  const deliver = (offset: number) =>
+    receiver.accept(log, { ...installOf(2, offset, offset + LARGE.commandsPerPiece), total })
+  for (let offset = 0; offset < total; offset += LARGE.commandsPerPiece) {
+    deliver(offset)
+    if (offset !== 2 * LARGE.commandsPerPiece) continue
+    const reply = deliver(offset - LARGE.commandsPerPiece)
+    counts(
+      reply?.accepted === true,
+      `accept the piece at offset ${offset - LARGE.commandsPerPiece} as a repeat, because it has ${offset + LARGE.commandsPerPiece} commands`,
+      () => `it returned ${show(reply)}`,
+    )
+  }
+  const { commands = [] } = log.installed ?? {}
+  const inPlace = commands.filter((command, at) => command?.key === `${at}`).length
+  assembles(
+    commands.length === total && inPlace === total,
+    `install all ${total} commands, in the numeric order of their offsets`,
+    `it installed ${commands.length} commands, of which ${inPlace} are in their places`,
+  )
+}
+
 /** The checks of a whole snapshot, and of its pieces in any order. */
 export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
   contract('7b.1', (probe, { SnapshotReceiver }, { installs, keepsLog, confirms }) => {
@@ -125,15 +165,7 @@ export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
   }),
 
   contract('7b.2', (probe, module, { assembles, counts, discards, needless }) => {
-    const apart = betweenInstances(
-      discards,
-      'Raft creates a new receiver for each term, so that it never mixes the pieces from two leaders.',
-    )
-    const input = 'accept, with each of the three pieces of a snapshot in order'
-    checkTwoInstances(probe, NAME, input, apart, function* () {
-      const [receiver, log] = [new module.SnapshotReceiver(), new FakeLog([])]
-      for (const offset of range(0, 2)) yield receiver.accept(log, installOf(2, offset, offset + 1))
-    })
+    checkTwoReceivers(probe, module, discards)
     for (const pieces of sequences(PIECES, 1, 3)) {
       const [accept, log] = [receiverFor(probe, module), new FakeLog([])]
       let [current, count] = [0, 0]
@@ -188,30 +220,6 @@ export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
         'forget its pieces whenever it confirms a snapshot, as it did at the second call. The third call shows that it still had the first piece',
       )
     }
-    const total = LARGE.pieces * LARGE.commandsPerPiece
-    probe.begin(
-      NAME,
-      `a snapshot of ${total} commands arrives in ${LARGE.pieces} pieces, in order. A copy of the second follows the third`,
-    )
-    const [receiver, log] = [new module.SnapshotReceiver(), new FakeLog([])]
-    const deliver = (offset: number) =>
-      receiver.accept(log, { ...installOf(2, offset, offset + LARGE.commandsPerPiece), total })
-    for (let offset = 0; offset < total; offset += LARGE.commandsPerPiece) {
-      deliver(offset)
-      if (offset !== 2 * LARGE.commandsPerPiece) continue
-      const reply = deliver(offset - LARGE.commandsPerPiece)
-      counts(
-        reply?.accepted === true,
-        `accept the piece at offset ${offset - LARGE.commandsPerPiece} as a repeat, because it has ${offset + LARGE.commandsPerPiece} commands`,
-        () => `it returned ${show(reply)}`,
-      )
-    }
-    const { commands = [] } = log.installed ?? {}
-    const inPlace = commands.filter((command, at) => command?.key === `${at}`).length
-    assembles(
-      commands.length === total && inPlace === total,
-      `install all ${total} commands, in the numeric order of their offsets`,
-      `it installed ${commands.length} commands, of which ${inPlace} are in their places`,
-    )
+    checkLargeSnapshot(probe, module, assembles, counts)
   }),
 ]
