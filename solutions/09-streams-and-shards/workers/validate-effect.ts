@@ -4,6 +4,7 @@
  */
 import { Change, type Step } from '#key-value-service/operation'
 import { Store } from '#key-value-service/store'
+import { TYPE_CHECK_VERSION } from '#key-value-service/store/wrong-type'
 import { describeValue } from '#serialization/codec/describe'
 import { bytes, list, struct, u53 } from '#serialization/schema'
 import { faultOf, OutsideSchema } from '#serialization/validate'
@@ -59,6 +60,7 @@ function malformed(problem: string): TypeError {
  */
 export async function dryRun(keys: RetryingClient, steps: readonly Change[]): Promise<void> {
   const copy = new Store()
+  copy.commandVersion = TYPE_CHECK_VERSION // like the real store, it must refuse to compare a hash or a stream
   const changed = new Map(steps.flatMap((step) => ('key' in step ? [[step.key.join(), step.key] as const] : [])))
   const found = await Promise.all(Array.from(changed.values(), (key) => keys.query({ kind: 'entry', key })))
   const entries = found.flatMap((answer) => (answer.kind === 'entry' && answer.entry ? [answer.entry] : []))

@@ -4,14 +4,17 @@ import { expect, test } from 'vitest'
 import { VALUE_BYTES_MAX } from '#key-value-service/store'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import { MemoryLog } from '#streams-and-shards/events/memory-log'
+import { appendTo } from '#streams-and-shards/stream/operations'
+import { stream } from '#streams-and-shards/stream/value'
 import { skipDuplicates, writeCheckpoint } from '#streams-and-shards/workers/checkpoint'
 import { DeadLetterPolicy } from '#streams-and-shards/workers/dead-letter-policy'
 import { DeadLetterQueue, describeFailure } from '#streams-and-shards/workers/dead-letter-queue'
 import type { Effect, EventHandler } from '#streams-and-shards/workers/effect'
 import { groupPartition, stateKey } from '#streams-and-shards/workers/group-partition'
 import { putInOutbox, relay } from '#streams-and-shards/workers/outbox'
-import { parseEffect } from '#streams-and-shards/workers/validate-effect'
+import { dryRun, parseEffect } from '#streams-and-shards/workers/validate-effect'
 import { BillingStore, orderAt, share } from '../../09-streams-and-shards/fixtures/billing-store.ts'
+import { LeasedStore } from '../../09-streams-and-shards/fixtures/leased-store.ts'
 
 const NOTHING: Effect = { writes: new Map(), events: [] }
 const bytes = (text: string) => new TextEncoder().encode(text)
@@ -72,6 +75,14 @@ test('an event fails before anything is written if the store would reject one of
   await expect(decideOnce(store, { ...increment, writes: new Map([['ada', 'text']]) })).rejects.toThrow('would reject')
   write(store, [{ kind: 'set', key, value: bytes('text') }])
   await expect(decideOnce(store, increment)).rejects.toThrow('would reject')
+})
+
+test('an event fails before anything is written if one of its changes compares a stream with a string', async () => {
+  const store = new LeasedStore({ stream })
+  const key = stateKey(share, 'ada')
+  await store.transact({ guards: [], steps: [appendTo(key, { total: '5' }, { ms: 7, seq: 1 })], otherwise: [] })
+  const swap = { kind: 'set', key, value: bytes('new'), condition: { kind: 'equal', value: bytes('7-1') } } as const
+  await expect(dryRun(store, [swap])).rejects.toThrow('would reject the set of "billing{0}:ada": wrong type')
 })
 
 test('an event is parked after five attempts, and attempts at an earlier event do not count', async () => {
