@@ -28,7 +28,7 @@ import { rejectUpgrade, type WatchSockets, watchSockets } from '#key-value-servi
 import { ClientMemory } from '#key-value-service/limits/client-memory'
 import { ConnectionLimit, REJECT_LINGER_MS } from '#key-value-service/limits/connection-limit'
 import { withReplyBackpressure } from '#key-value-service/limits/reply-backpressure'
-import type { RequestServer } from '#key-value-service/process/drain'
+import type { RequestServer } from '#key-value-service/limits/request-server'
 import type { Feeds } from '#key-value-service/watch/watches'
 import { RealClock } from '#message-passing/clock.node'
 import { closeWithin, type RunningServer } from '#networking/running-server.node'

@@ -1,7 +1,8 @@
 /** Connects the steps of a node's shutdown to its servers and its backend. */
 import type { PeerClient } from '#key-value-service/http/peer-client'
+import type { RequestServer } from '#key-value-service/limits/request-server'
 import type { Backend } from '#key-value-service/node/extension'
-import { DRAIN_TIMEOUT_MS, Drain, type RequestServer } from '#key-value-service/process/drain'
+import { DRAIN_TIMEOUT_MS, Drain } from '#key-value-service/process/drain'
 import type { ShutdownSteps } from '#key-value-service/process/shutdown'
 import type { Clock } from '#message-passing/clock'
 

@@ -4,6 +4,7 @@
  * slow to send or to read, and for a majority that it has lost.
  */
 import { REQUEST_TIMEOUT_MS } from '#key-value-service/limits/node-limits'
+import type { RequestServer } from '#key-value-service/limits/request-server'
 import { type Clock, sleep } from '#message-passing/clock'
 import { OpenConnections } from '#networking/server/open-connections'
 import type { ConnectionHandler } from '#networking/transport'
@@ -24,14 +25,6 @@ export const NO_QUORUM_MS_MAX = 500
 export const ABORT_AFTER_MS = 10_000
 
 const POLL_MS = 2
-
-/** A server that executes requests. */
-export interface RequestServer {
-  /** Whether a request is waiting for the service. A request that is waiting for its own client doesn't count. */
-  readonly isExecuting: boolean
-  /** From now on, rejects every request that has not begun to execute, with an error that says that it had no effect. */
-  rejectUnstarted(): void
-}
 
 /** What a `Drain` waits for. */
 export interface DrainOptions {

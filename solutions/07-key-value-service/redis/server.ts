@@ -1,7 +1,7 @@
 /** The state that all Redis connections of a node share: scan cursors, and the counters that `INFO` reports. */
 
 import { ClientMemory } from '#key-value-service/limits/client-memory'
-import type { RequestServer } from '#key-value-service/process/drain'
+import type { RequestServer } from '#key-value-service/limits/request-server'
 import { commandsWith } from '#key-value-service/redis/commands'
 import { Cursors } from '#key-value-service/redis/cursors'
 import type { Handler, RespServerOptions, ServerState } from '#key-value-service/redis/handler'

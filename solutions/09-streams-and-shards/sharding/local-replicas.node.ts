@@ -21,14 +21,14 @@ import { errorMessage } from '#message-passing/error-message'
 import type { ServerId } from '#raft/core/messages'
 import { NodeFolders } from '#raft/disk/folders.node'
 import { keepLatest } from '#raft/disk/generation-folder'
-import { describeReplica, describeShardEvent, withNodeNames } from '#streams-and-shards/sharding/replica-names'
-import { nodeOf } from '#streams-and-shards/sharding/shard-map'
 import {
   addressOfReplica,
   type LocalShard,
   type LocalShards,
   type ShardReplica,
-} from '#streams-and-shards/sharding/sharded-node'
+} from '#streams-and-shards/sharding/local-shards'
+import { describeReplica, describeShardEvent, withNodeNames } from '#streams-and-shards/sharding/replica-names'
+import { nodeOf } from '#streams-and-shards/sharding/shard-map'
 
 /** The subdirectory of the node's directory that contains one directory per shard. */
 const FOLDER = 'shards'

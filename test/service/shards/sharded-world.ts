@@ -12,14 +12,14 @@ import type { Simulation } from '#message-passing/simulation'
 import type { Segment } from '#networking/transport/segment'
 import type { ServerId } from '#raft/core/messages'
 import { SimulatedWal } from '#raft/simulated/wal'
-import { NodeHeartbeats } from '#streams-and-shards/sharding/node-heartbeats'
 import {
   addressOfReplica,
   type LocalShard,
   type LocalShards,
-  ShardedNode,
   type ShardReplica,
-} from '#streams-and-shards/sharding/sharded-node'
+} from '#streams-and-shards/sharding/local-shards'
+import { NodeHeartbeats } from '#streams-and-shards/sharding/node-heartbeats'
+import { ShardedNode } from '#streams-and-shards/sharding/sharded-node'
 
 /** The state of a replica that survives a crash of its node. */
 interface Kept {

@@ -1,0 +1,9 @@
+/** What a stopping node needs from each of its servers (see `process/drain`). */
+
+/** A server that executes requests. */
+export interface RequestServer {
+  /** Whether a request is waiting for the service. A request that is waiting for its own client doesn't count. */
+  readonly isExecuting: boolean
+  /** From now on, rejects every request that has not begun to execute, with an error that says that it had no effect. */
+  rejectUnstarted(): void
+}
