@@ -129,6 +129,29 @@ function checkLargeSnapshot(probe: Probe, module: typeof Receiver, assembles: De
   )
 }
 
+/** Sends pieces of a snapshot whose last entry the follower already has. */
+function checkNeedlessPieces(probe: Probe, module: typeof Receiver, needless: Demand): void {
+  for (const piece of PIECES) {
+    const log = new FakeLog(LEADER)
+    const reply = receiverFor(probe, module)(log, piece)
+    needless(
+      isConfirmation(reply, piece[0]) && log.installed === undefined,
+      `${expectConfirmation(piece[0])} at once, without installing, because the log already has entry ${piece[0]}`,
+    )
+  }
+  for (const terms of [[], LEADER]) {
+    const accept = receiverFor(probe, module)
+    accept(new FakeLog([]), [2, 0, 1])
+    accept(new FakeLog(terms), [2, 1, 3])
+    const log = new FakeLog([])
+    accept(log, [2, 1, 3])
+    needless(
+      log.installed === undefined,
+      'forget its pieces whenever it confirms a snapshot, as it did at the second call. The third call shows that it still had the first piece',
+    )
+  }
+}
+
 /** The checks of a whole snapshot, and of its pieces in any order. */
 export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
   contract('7b.1', (probe, { SnapshotReceiver }, { installs, keepsLog, confirms }) => {
@@ -201,25 +224,7 @@ export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
         count = received
       }
     }
-    for (const piece of PIECES) {
-      const log = new FakeLog(LEADER)
-      const reply = receiverFor(probe, module)(log, piece)
-      needless(
-        isConfirmation(reply, piece[0]) && log.installed === undefined,
-        `${expectConfirmation(piece[0])} at once, without installing, because the log already has entry ${piece[0]}`,
-      )
-    }
-    for (const terms of [[], LEADER]) {
-      const accept = receiverFor(probe, module)
-      accept(new FakeLog([]), [2, 0, 1])
-      accept(new FakeLog(terms), [2, 1, 3])
-      const log = new FakeLog([])
-      accept(log, [2, 1, 3])
-      needless(
-        log.installed === undefined,
-        'forget its pieces whenever it confirms a snapshot, as it did at the second call. The third call shows that it still had the first piece',
-      )
-    }
+    checkNeedlessPieces(probe, module, needless)
     checkLargeSnapshot(probe, module, assembles, counts)
   }),
 ]
