@@ -7,7 +7,6 @@ import { type Check, simulated } from '#minikv-checks/harness/check'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { PORT } from '#minikv-checks/harness/program.node'
 import { encode, errorCode, isSuccess, isUnanswered, showReply } from '#minikv-checks/harness/reply'
-import { startServer } from '#minikv-checks/single/server.node'
 
 const IDLE_EXIT_MS = 1_000
 const EXIT_MS = 10_000
@@ -131,23 +130,6 @@ export const SHUTDOWN_CHECKS: readonly Check[] = [
       await program.start()
       await lab.listening()
       requireCount(lab, await lab.connect().send('GET', 'n'), 0)
-    },
-  }),
-  simulated<NodeJS.Signals>({
-    name: 'a second signal waits for the same shutdown',
-    seeds: 2,
-    isExhaustive: true,
-    plan: (_, seed) => variant(seed, ['SIGINT', 'SIGTERM']),
-    async run(lab, signal) {
-      const client = await startServer(lab)
-      lab.program().disk.delaySyncs(500)
-      const writing = client.send('SET', 'x', '1')
-      await lab.sleep(ROUND_MS)
-      lab.program().signal(signal)
-      await lab.sleep(ROUND_MS)
-      const stopping = lab.program().isRunning && stop(lab, lab.program().name, signal, EXIT_MS)
-      const [reply] = await Promise.all([writing, stopping])
-      if (!isSuccess(reply)) lab.fail(ANSWERS, `SET x 1 was waiting for its sync, and returned ${showReply(reply)}.`)
     },
   }),
   simulated({

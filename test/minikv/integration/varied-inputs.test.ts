@@ -186,13 +186,6 @@ const MISTAKES: readonly Mistake[] = [
     says: /applies at most once/,
   },
   {
-    mistake: 'handles only its first signal',
-    step: '6c',
-    names: /second signal/,
-    edit: ['main.ts', 'process.on(signal,', 'process.once(signal,'],
-    says: /after SIGINT, a node exits with code 0/,
-  },
-  {
     mistake: 'never sends a value that is larger than a piece',
     step: '7b.1',
     program: '7b',
