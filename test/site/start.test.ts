@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { settle } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { contrastOf, GRAPHIC_CONTRAST_MIN } from './contrast.ts'
+import { slowDoubleClick } from './double-click.ts'
 import { openExample } from './example-reader.ts'
 import { announcements } from './figure-access.ts'
 import { inBrowser } from './in-browser.ts'
@@ -141,6 +142,14 @@ test('after a failing run, the rule and its replay both fit below the header', {
   await figure.getByText('Ada and Ben both have a ticket').waitFor()
   expect((await figure.boundingBox())?.height).toBeLessThan(768 - 60)
   expect((await figure.locator('.office-editor').boundingBox())?.y).toBeGreaterThanOrEqual(60)
+})
+
+test('two quick clicks take two steps of a figure, although the first changes the label', async () => {
+  const { page } = await book.open({ reducedMotion: 'reduce' })
+  await settle(page, `${book.site.address}/start.html`)
+  const button = (name: string) => page.getByRole('button', { name })
+  await slowDoubleClick(button('Cut the cable'), () => button('Let both ask for seat 12').waitFor())
+  await button('Start over').waitFor()
 })
 
 test.each(['light', 'dark'] as const)('the cables have enough contrast in the %s theme', async (colorScheme) => {
