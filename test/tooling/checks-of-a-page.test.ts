@@ -52,7 +52,7 @@ test.each(['right', 'wrong'])('a text that is %s is not checked again at the nex
   expect(checked).toEqual([text])
 })
 
-test('only a text that passes is kept as an earlier version, also if its pass is from an earlier visit', async () => {
+test('only a text that passes is kept as an earlier version, even if its pass is from an earlier visit', async () => {
   await open('wrong')
   await open('wrong')
   await open('right')
