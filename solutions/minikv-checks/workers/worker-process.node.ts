@@ -82,6 +82,7 @@ export class WorkerProcess {
   async cancel(): Promise<void> {
     if (this.#job !== undefined) {
       this.#child.stdin.write(`${CANCEL}\n`)
+      await this.#ready // a worker that is still starting is in no loop, and other callers may be waiting for it
       const timer = setTimeout(() => this.#child.kill('SIGKILL'), CANCEL_MS_MAX)
       await this.#job
       clearTimeout(timer)
