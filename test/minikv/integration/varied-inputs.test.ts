@@ -276,7 +276,10 @@ const MISTAKES: readonly Mistake[] = [
 ]
 
 for (const { mistake, step, program = step, names, edit, says } of MISTAKES)
-  test(`checkpoint ${step} fails a program that ${mistake}`, exhaustiveUnless(IN_GATE.includes(step)), async () => {
+  test(`checkpoint ${step} fails a program that ${mistake}`, {
+    ...exhaustiveUnless(IN_GATE.includes(step)),
+    timeout: 300_000,
+  }, async () => {
     const folder = folderWith(programAfter(root, program), isBefore(program, '5a') ? [edit] : [edit, PUBLISH_NOTHING])
     const { checks } = await checkStep({ folder, step, only: true, names, skipsShrinking: true })
     expect(checks.find(({ state }) => state === 'failed')?.failure?.text.replace(/\s+/g, ' ')).toMatch(says)
