@@ -94,6 +94,7 @@ export class WorkerProcess {
     this.#stderr = ''
     this.#output = undefined
     this.#child.stdin.write(jsonLine(job))
+    await this.#ready // two readers at once could take each other's messages
     let message = await this.#next()
     for (; message?.kind === 'waiting' || message?.kind === 'shrinking'; message = await this.#next()) {
       if (message.kind === 'shrinking') onShrinking?.()
