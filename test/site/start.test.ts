@@ -149,7 +149,7 @@ test('two quick clicks take two steps of a figure, although the first changes th
   await settle(page, `${book.site.address}/start.html`)
   const button = (name: string) => page.getByRole('button', { name })
   await slowDoubleClick(button('Cut the cable'), () => button('Let both ask for seat 12').waitFor())
-  await button('Start over').waitFor()
+  await page.locator('.office-main', { hasText: 'Start over' }).waitFor()
 })
 
 test.each(['light', 'dark'] as const)('the cables have enough contrast in the %s theme', async (colorScheme) => {
