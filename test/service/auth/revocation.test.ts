@@ -12,6 +12,9 @@ import { USER_ACTIONS } from '#production/auth/user-routes'
 import { type PendingOperation, UserSession } from '#production/auth/user-session'
 import { UserStore } from '#production/auth/user-store'
 import { UsersKeys } from '#production/auth/users-keys'
+import { clusterCommands } from '#streams-and-shards/sharding/cluster-commands'
+import { MasterHistory } from '#streams-and-shards/sharding/master-history'
+import { initialPlacement } from '#streams-and-shards/sharding/shard-map'
 import { HeldService, PromptService, RespClient } from '../redis/redis-client.ts'
 import { OPERATOR_TOKEN, ProtectedService, settled } from './protected-service.ts'
 
@@ -347,7 +350,27 @@ test.each([
   expect(await ben(last, 'PING')).toMatch(/# Server.*\+PONG$/)
 })
 
-test('a node that is cut off still answers the INFO of a user that it knows', async () => {
+test.each(['SLOTS', 'SHARDS', 'NODES', 'INFO', 'MYID'])(
+  'a removed user gets no reply to CLUSTER %s on an open connection to another node',
+  async (subcommand) => {
+    const { shards: places } = initialPlacement(3, ['a'], 1)
+    const view = { id: 'a', members: ['a'], places, isUp: () => true, addressOf: () => undefined }
+    const history = new MasterHistory({ count: 3, find: () => undefined, isResponsibleFor: () => true }, other.clock)
+    const options = { access: other.access, clock: other.clock, commands: clusterCommands(view, history) }
+    const ada = new RespClient({}, other.forClients, options)
+    const ask = async (line: string) => {
+      ada.send(`${line}\r\n`)
+      await settled()
+      return ada.receive()
+    }
+    await ask(`AUTH ${token}`)
+    expect(await ask(`CLUSTER ${subcommand}`)).toMatch(/^[$*]\d/)
+    await one.ask('DELETE /users/ada')
+    expect(await ask(`CLUSTER ${subcommand}`)).toBe('-NOAUTH Authentication required.\r\n')
+  },
+)
+
+test('a node that is cut off still returns INFO to a user that it knows', async () => {
   const ada = other.connect()
   await ada(`AUTH ${token}`)
   store.query = () => {}
