@@ -2,7 +2,7 @@
 import type { LoggedEvent } from '#streams-and-shards/events/event-log'
 
 /** Starts a name that is written in hexadecimal. No other name contains U+FFFD. */
-export const HEX_SENDER_PREFIX = '\ufffdhex:'
+const HEX_SENDER_PREFIX = '\ufffdhex:'
 
 /** Matches the names that `StreamLog` makes up for entries without a sender. */
 const SYNTHETIC_SENDER = /^\d+\*?-\*$/

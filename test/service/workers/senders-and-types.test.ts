@@ -43,6 +43,11 @@ class Billing {
     return this.apply({ kind: 'other', key: LOG_KEY, type: STREAM, change })
   }
 
+  /** Retries the queue that the reason of a parked event names with its last word. */
+  retry(index: number): Promise<void> {
+    return redriveDeadLetters(this.keys, this.log, share, this.parked[index]?.split(' ').at(-1) ?? '')
+  }
+
   /** Runs a worker for five seconds, and returns Ada's bill. */
   async run(): Promise<string> {
     const { store, keys, log } = this
@@ -92,18 +97,32 @@ test.each([
 ])('an event that a shared name %s covers is parked alone, and can be retried', async (_, padding) => {
   const billing = new Billing()
   await billing.apply({ kind: 'set', key: OLDER_WORKER, value: fromBinaryString('2') })
-  await billing.order('\xc8', 1, 1)
+  await billing.order('\xc9', 2, 1)
   await billing.order(`till${padding}`, 1, 2)
   await billing.order('till', 2, 3)
   expect(await billing.run(), 'beside an older worker').toBe('1 2 3')
   await billing.apply({ kind: 'delete', keys: [OLDER_WORKER] })
-  await billing.order('\xc8', 1, 1)
-  await billing.order('\xc9', 1, 4)
-  await billing.order('\xc8', 2, 5)
-  expect(await billing.run()).toBe('1 2 3 5')
-  expect(billing.parked.map((why) => why.split(' ').at(-1))).toEqual(['sender-c8', 'sender-c9'])
-  await redriveDeadLetters(billing.keys, billing.log, share, 'sender-c9')
+  await billing.order('\xc9', 2, 1)
+  await billing.order('\xc8', 1, 4)
+  await billing.order('\xc9', 3, 5)
+  expect([await billing.run(), billing.parked.length]).toEqual(['1 2 3 5', 2])
+  await billing.retry(1)
   expect(await billing.run()).toBe('1 2 3 5 4')
+})
+
+test("retrying a sender's new event does not run its parked duplicate", async () => {
+  const billing = new Billing()
+  await billing.apply({ kind: 'set', key: OLDER_WORKER, value: fromBinaryString('2') })
+  await billing.order('\xc8', 1, 1)
+  await billing.order('\xc9', 2, 2)
+  expect(await billing.run(), 'beside an older worker').toBe('1 2')
+  await billing.apply({ kind: 'delete', keys: [OLDER_WORKER] })
+  await billing.order('\xc8', 1, 1)
+  await billing.order('\xc8', 2, 3)
+  expect([await billing.run(), billing.parked.length]).toEqual(['1 2', 2])
+  await billing.retry(1)
+  await billing.retry(1)
+  expect(await billing.run()).toBe('1 2 3')
 })
 
 test('an event whose state is a stream is parked, and the stream stays', async () => {
