@@ -137,10 +137,12 @@ export class PeerVerifier implements HandshakePolicy {
     const { id, sharedSettings, onLog } = this.#options
     if (!hasBegun) return settingsMismatch(settings, [id, sharedSettings])
     const difference = layoutMismatch(settings, [id, sharedSettings])
+    const remedy =
+      settings?.shards === sharedSettings?.shards
+        ? 'stop the node with the wrong value, and correct copies in its cluster.json and its settings'
+        : 'replace the node with the wrong value'
     if (difference !== undefined)
-      onLog?.(`${peer} has ${difference}: replace the node with the wrong value, or data can be lost`, {
-        level: 'warn',
-      })
+      onLog?.(`${peer} has ${difference}: ${remedy}, or data can be lost`, { level: 'warn' })
     return undefined
   }
 
