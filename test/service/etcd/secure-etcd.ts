@@ -7,6 +7,7 @@ import type { Backend } from '#key-value-service/node/extension'
 import type { Query, Update } from '#key-value-service/operation'
 import type { Outcome } from '#key-value-service/service'
 import { fromBinaryString, toBinaryString } from '#key-value-service/store/binary-string'
+import type { Watcher } from '#key-value-service/watch/watches'
 import { RealClock } from '#message-passing/clock.node'
 import {
   type CertificateAndKey,
@@ -151,16 +152,21 @@ export class SecureEtcd implements AsyncDisposable {
     this.#nodes.push(backend)
     const watches = feeds.find(fromBinaryString(''))
     if (!('open' in watches)) throw new Error('the node cannot watch all keys')
-    watches.open(fromBinaryString(''), core.status.appliedIndex, {
-      take({ updates }) {
-        for (const { key, value } of updates.flatMap((update) => update.changes))
+    let revision = core.status.appliedIndex
+    const watcher: Watcher = {
+      take(batch) {
+        revision = batch.revision
+        for (const { key, value } of batch.updates.flatMap((update) => update.changes))
           changes.add(
             value === undefined ? `${toBinaryString(key)} deleted` : `${toBinaryString(key)}=${toBinaryString(value)}`,
           )
         return true
       },
-      end: (reason) => changes.add(reason),
-    })
+      // On a busy machine, etcd can restart so slowly that the node ends its watches. A client then resumes its watch.
+      end: (reason) => (reason === 'cut off' ? queueMicrotask(resume) : changes.add(reason)),
+    }
+    const resume = () => void watches.open(fromBinaryString(''), revision, watcher)
+    resume()
     const update = (asked: Update) => new Promise<Outcome>((resolve) => core.update(asked, resolve))
     return {
       ...{ log, changes, backend, stop: () => backend.stop() },
