@@ -3,14 +3,18 @@
  * retried only if it is idempotent. A write is not retried in that case, and the caller learns that its outcome is
  * unknown. https://jepsen.io/analyses/jetcd-0.8.2 shows what happens when a client retries such writes.
  *
- * The client uses only the etcd cluster that responded first. It treats a server of any other cluster as unreachable.
+ * The client uses only the etcd cluster that responded first. It treats a server of any other cluster as unreachable,
+ * and also a server whose member ID it knows from another address (see `MemberIds`). Requests begin with the first
+ * address, so clients with the same list choose the same one of two such servers.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClientDuplexStream } from '@grpc/grpc-js'
 import { UsageError } from '#key-value-service/address'
+import type { LogEvent } from '#key-value-service/log-record'
 import type { Address } from '#networking/transport'
 import { clusterIdOf, EtcdConnection } from '#production/etcd/connection.node'
 import { EtcdFailure, UNAVAILABLE } from '#production/etcd/failure'
+import { MemberIds } from '#production/etcd/member-ids'
 import type { WatchRequest, WatchResponse } from '#production/etcd/messages'
 import { authenticate, type Method, status } from '#production/etcd/methods.node'
 import type { EtcdTls } from '#production/etcd/tls.node'
@@ -24,6 +28,8 @@ export interface EtcdClientOptions {
   readonly encryption?: EtcdTls | undefined
   /** Returns the current name and password, if there are any. */
   readonly login?: (() => Login | undefined) | undefined
+  /** Logs an event for the operator. */
+  readonly log?: LogEvent
 }
 
 /** The time limit of a request, including retries. It is the same as without etcd. */
@@ -40,14 +46,19 @@ const LOGINS_MAX = 3
 export class EtcdClient {
   readonly #servers: readonly EtcdConnection[]
   readonly #tokens: TokenCache
+  readonly #memberIds = new MemberIds()
+  readonly #log: LogEvent
+  /** The refusals that have been logged. */
+  readonly #logged = new Set<string>()
   /** The index of the server that is tried first, which is the one that responded last. */
   #first = 0
   #isClosed = false
   #clusterId: bigint | undefined
 
-  constructor({ addresses, encryption, login = () => undefined }: EtcdClientOptions) {
+  constructor({ addresses, encryption, login = () => undefined, log = () => {} }: EtcdClientOptions) {
     this.#servers = addresses.map((address) => new EtcdConnection(address, encryption))
     this.#tokens = new TokenCache(login, Date.now)
+    this.#log = log
   }
 
   /** The ID of the etcd cluster in use, in hexadecimal as `etcdctl` prints it. It is unknown until a server responds. */
@@ -117,9 +128,9 @@ export class EtcdClient {
     return new Map(results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : [])))
   }
 
-  /** Whether the latest attempt to connect has failed at every server. */
+  /** Whether every server is refused, or has failed the latest attempt to connect. */
   get isDown(): boolean {
-    return this.#servers.every(({ isDown }) => isDown)
+    return this.#servers.every((server) => server.isDown || this.#isRefused(server))
   }
 
   /** Moves on to the next server in the list, so that later requests try that server first. */
@@ -166,9 +177,28 @@ export class EtcdClient {
   /** Resolves when a request can be sent to this server. Otherwise rejects with an `EtcdFailure`. */
   async #connect(server: EtcdConnection, dueMs: number): Promise<void> {
     await server.connect(dueMs)
-    if (this.#clusterId === undefined || server.clusterId === this.#clusterId) return
-    await server.identify(Math.min(dueMs, Date.now() + ATTEMPT_TIMEOUT_MS))
+    if (server.clusterId === undefined || this.#isRefused(server))
+      await server.identify(Math.min(dueMs, Date.now() + ATTEMPT_TIMEOUT_MS))
     this.#requireOwnCluster(server, server.clusterId, false)
+    this.#requireOwnMemberId(server)
+  }
+
+  /** Whether the server's latest response rules it out. */
+  #isRefused({ address, clusterId, memberId }: EtcdConnection): boolean {
+    if (clusterId === undefined) return false
+    return clusterId !== this.#clusterId || this.#memberIds.otherHolder(address, memberId) !== undefined
+  }
+
+  #requireOwnMemberId({ address, memberId }: EtcdConnection): void {
+    if (memberId === undefined) return
+    const holder = this.#memberIds.claim(address, memberId)
+    if (holder === undefined) return
+    const clash = `etcd at ${address} has the same member ID as ${holder}, ${memberId.toString(16)}`
+    const cause = 'it is a separate etcd that was started alike, or a second address of that server'
+    const refusal = `${clash}, and is not used: ${cause}. List each member of one etcd cluster once in --etcd`
+    if (!this.#logged.has(refusal)) this.#log(refusal, { level: 'warn' })
+    this.#logged.add(refusal)
+    throw new EtcdFailure(UNAVAILABLE, refusal, false)
   }
 
   #requireOwnCluster({ address }: EtcdConnection, found: bigint | undefined, mayHaveHappened: boolean): void {

@@ -36,7 +36,8 @@ export class EtcdConnection {
   /** Ends the waits for a connection. grpc-js keeps them waiting until their deadline, even after `close`. */
   readonly #connecting = new Set<(error?: Error) => void>()
   #isClosed = false
-  #clusterId: bigint | undefined
+  /** The header of the latest response on the current connection. */
+  #header: WatchResponse['header']
 
   constructor(address: Address, tls: EtcdTls | undefined) {
     this.address = formatAddress(address)
@@ -46,7 +47,12 @@ export class EtcdConnection {
 
   /** The ID of the server's etcd cluster. It is unknown until the server has responded on the current connection. */
   get clusterId(): bigint | undefined {
-    return this.#clusterId
+    return this.#header?.clusterId || undefined
+  }
+
+  /** The server's ID within its etcd cluster. It is unknown as long as `clusterId` is. */
+  get memberId(): bigint | undefined {
+    return this.#header?.memberId || undefined
   }
 
   /** Whether the latest attempt to connect has failed. */
@@ -57,7 +63,7 @@ export class EtcdConnection {
   /** Resolves when a request can be sent. Otherwise rejects with an `EtcdFailure`, and nothing was sent. */
   async connect(dueMs: number): Promise<void> {
     if (this.#client.getChannel().getConnectivityState(true) === connectivityState.READY) return
-    this.#clusterId = undefined // another server may have this address now
+    this.#header = undefined // another server may have this address now
     const deadline = Math.min(dueMs, Date.now() + CONNECT_TIMEOUT_MS)
     const error = await new Promise((resolve) => {
       const end = (failure?: Error) => {
@@ -73,8 +79,8 @@ export class EtcdConnection {
   }
 
   /**
-   * Learns `clusterId` from an empty transaction, which changes nothing and needs no permission, so that no password is
-   * sent to an unknown server. Rejects with an `EtcdFailure` if the server is unavailable.
+   * Learns `clusterId` and `memberId` from an empty transaction, which changes nothing and needs no permission, so that
+   * no password is sent to an unknown server. Rejects with an `EtcdFailure` if the server is unavailable.
    */
   async identify(deadline: number): Promise<void> {
     await this.call(readTxn, { compare: [], success: [] }, undefined, deadline).catch((error: EtcdFailure) => {
@@ -98,7 +104,7 @@ export class EtcdConnection {
         metadataWith(token),
         { deadline },
         (error, response) => {
-          this.#clusterId = clusterIdOf(response) ?? this.#clusterId
+          this.#header = headerOf(response) ?? this.#header
           if (response !== undefined) resolve(response)
           else reject(failureWith(error?.code ?? UNAVAILABLE, `etcd at ${this.address}: ${error?.details}`))
         },
@@ -140,7 +146,11 @@ export class EtcdConnection {
 
 /** Returns the ID of the etcd cluster that sent a response. */
 export function clusterIdOf(response: unknown): bigint | undefined {
-  return (response as Pick<WatchResponse, 'header'> | undefined)?.header?.clusterId || undefined // all have this header
+  return headerOf(response)?.clusterId || undefined
+}
+
+function headerOf(response: unknown): WatchResponse['header'] {
+  return (response as Pick<WatchResponse, 'header'> | undefined)?.header // all have this header
 }
 
 /** With `hasleader`, a server that has lost its majority rejects the request at once instead of waiting. */

@@ -123,7 +123,7 @@ export class EtcdNode {
     return isRaised ? 'etcd is full, and rejects writes: free some space, and disarm its NOSPACE alarm' : undefined
   }
 
-  /** Logs one warning for each server and outdated version. */
+  /** Logs one warning for each server and outdated version. Asking every server also makes the client check its IDs. */
   async #warnOfOldVersions(): Promise<void> {
     for (const [address, version] of await this.#client.versions()) {
       const warning = versionWarning(address, version)

@@ -253,3 +253,62 @@ test('a node does not fail over to another etcd cluster that was down when the n
   etcd.setDown()
   expect([await node.update(WRITE), portsOf(etcd, 'Write')]).toMatchObject([DONE, [1]])
 })
+
+test('a node does not fail over to a second server with the same member ID, and logs why once', async () => {
+  const etcd = new FakeEtcd()
+  etcd.memberIds = [0xcn, 0xcn]
+  const node = await etcd.startNode()
+  const cause = expect.stringContaining('127.0.0.1:2 has the same member ID as 127.0.0.1:1, c')
+  expect(node.log).toEqual([cause])
+  etcd.setDown(1)
+  const refusal = { kind: 'not done', reason: cause }
+  expect([await node.update(WRITE), await node.read({ kind: 'exists', keys: [] })]).toMatchObject([refusal, refusal])
+  etcd.setDown()
+  expect([await node.update(WRITE), portsOf(etcd, 'Write')]).toMatchObject([DONE, [1]])
+  expect(node.log.filter((line) => line.startsWith('etcd at 127.0.0.1:2'))).toHaveLength(1)
+})
+
+test('a node that has lost its etcd has no quorum, even if a server with the same member ID is up', async () => {
+  const etcd = new FakeEtcd()
+  etcd.memberIds = [0xcn, 0xcn]
+  const { backend } = await etcd.startNode()
+  etcd.setDown(1)
+  expect(backend.hasQuorum?.()).toBe(false)
+})
+
+test('of two servers with the same member ID, a node uses the first in the list, even if it responds later', async () => {
+  const etcd = new FakeEtcd()
+  etcd.memberIds = [0xcn, 0xcn]
+  etcd.onCall = () => etcd.calls.length === 1 && reject(status.DEADLINE_EXCEEDED, 'Deadline exceeded')
+  const node = await etcd.startNode()
+  etcd.setDown(1)
+  expect(await node.update(WRITE)).toMatchObject({ kind: 'not done' })
+})
+
+test('a server keeps its member ID if the other one was down when the node started', async () => {
+  const etcd = new FakeEtcd()
+  etcd.memberIds = [0xcn, 0xcn]
+  etcd.setDown(1)
+  const node = await etcd.startNode()
+  etcd.setDown(2)
+  expect(await node.update(WRITE)).toMatchObject({ kind: 'not done' })
+})
+
+test('a refused address is used once it leads to another member', async () => {
+  const etcd = new FakeEtcd()
+  etcd.memberIds = [0xcn, 0xcn]
+  const node = await etcd.startNode()
+  etcd.memberIds = [0xcn, 0xdn]
+  etcd.setDown(1)
+  expect([await node.update(WRITE), portsOf(etcd, 'Write')]).toMatchObject([DONE, [2]])
+})
+
+test('a node keeps working when two members swap their addresses', async () => {
+  const etcd = new FakeEtcd()
+  const node = await etcd.startNode()
+  etcd.setDown(1, 2)
+  expect(await node.update(WRITE)).toMatchObject({ kind: 'not done' })
+  etcd.memberIds = [2n, 1n]
+  etcd.setDown()
+  expect(await node.update(WRITE)).toEqual(expect.objectContaining(DONE))
+})

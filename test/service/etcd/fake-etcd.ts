@@ -44,6 +44,8 @@ export class FakeEtcd {
   versions = ['3.6.0', '3.6.0']
   /** The cluster ID that each server reports. */
   clusterIds = [1n, 1n]
+  /** The member ID that each server reports. */
+  memberIds = [1n, 2n]
   alarms: string[] = []
   /** If set, requests need the current token, and may read only the prefix `blue/`. */
   password: string | undefined
@@ -158,7 +160,8 @@ export class FakeEtcd {
   }
 
   #header(port: number) {
-    return { clusterId: this.clusterIds[port - 1], memberId: BigInt(port), revision: this.revision, raftTerm: 1 }
+    const [clusterId, memberId] = [this.clusterIds[port - 1], this.memberIds[port - 1]]
+    return { clusterId, memberId, revision: this.revision, raftTerm: 1 }
   }
 
   #unary(
