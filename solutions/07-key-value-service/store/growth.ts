@@ -6,13 +6,8 @@ import { isQuery, type Step, type Transaction, type Update } from '#key-value-se
 import { type Store, VALUE_BYTES_MAX } from '#key-value-service/store'
 import { toBinaryString } from '#key-value-service/store/binary-string'
 import { KEY_OVERHEAD_BYTES, usedBytesOfKey } from '#key-value-service/store/usage'
+import { USERS_KEY } from '#key-value-service/store/users-key'
 import { findType, type ValueTypes } from '#key-value-service/store/value-type'
-
-/**
- * The keys that hold the cluster's users. These keys are exempt from the quota, so that an operator can revoke a user's
- * access even when the cluster is full.
- */
-export const USERS_KEY = /^quorum:users:\{\d{1,4}\}$/
 
 /** Steps that run together. Only steps that are certain to run can make room for others. */
 interface Branch {

@@ -78,7 +78,7 @@ test('a backup with users is not restored into a cluster without authentication'
     })
   }
   const restoring = restoreBackup(new ClusterRequests({ ask }, new VirtualClock()), backupWithCopies(1))
-  await expect(restoring).rejects.toThrow(/has users.*nothing was restored. Start the nodes with --operator/)
+  await expect(restoring).rejects.toThrow(/asked for tokens.*nothing was restored. Start the nodes with --operator/)
   expect(await (await node.ask('/keys')).json()).toMatchObject({ keys: [] })
 })
 

@@ -245,7 +245,7 @@ test.each([1, 4])('a backup fits %i shards up to their quota, their headroom and
   const limit = shards * ((16 + 1 + 10) * 2 ** 20 + 100) + 128
   const check = (usedBytes: number) => () =>
     requireQuotaFor(
-      { keys: 9, revision: 1, hasMarker: false, hasUsers: false, usedBytes, expiryBytes: 128, largest },
+      { keys: 9, revision: 1, hasMarker: false, isProtected: false, usedBytes, expiryBytes: 128, largest },
       { shards, quotaBytes: 16 * 2 ** 20 },
       'monday',
     )

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { createClient } from 'redis'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { root } from '../../../../chapters/commands/files/root.ts'
+import { argumentsToRun } from '../../../harness/bundled-script.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { onlyOnLinux } from '../../../harness/windows.ts'
 import { freePort } from '../../cluster-command.ts'
@@ -91,6 +92,28 @@ test(
     )
     token = (await paste(`npm run -s kv user add till ${AS_OPERATOR} --read orders,billing --write orders`)).trim()
     await expectBillAfterOrder('30')
+  },
+  TIMEOUT_MS,
+)
+
+test(
+  'the protected rehearsal restores the backup into a temporary cluster with its own token',
+  async (context) => {
+    onlyOnLinux(context, WHY)
+    if (!isInstalled('redis-cli')) context.skip('redis-cli is not on the PATH')
+    const rehearsalPort = String(await freePort())
+    const commands = commandsOn(RECOVERY, 'Backup and restore').map((command) =>
+      command.replace('6480', rehearsalPort).replace('/tmp/', ''),
+    )
+    const steps = commands.slice(commands.findIndex((command) => command.includes('--as')))
+    const startAt = steps.findIndex((command) => command.includes('--operator'))
+    await send('SET', 'orders:greeting', 'hello')
+    await paste(...steps.slice(0, startAt))
+    const kv = ['node', ...argumentsToRun(join(root, 'chapters/commands/kv.ts'))].map((word) => `'${word}'`).join(' ')
+    await machines.start(steps[startAt]?.replace('npm run kv --', kv) ?? '', 'are running') // npm would keep the signal
+    await paste(...steps.slice(startAt + 1, -1))
+    expect(await paste(`${steps.at(-1)?.replace('greeting', 'orders:greeting')} < me/token`)).toContain('hello')
+    rmSync(join(folder, 'monday.backup'))
   },
   TIMEOUT_MS,
 )
