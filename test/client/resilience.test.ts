@@ -128,3 +128,35 @@ test('the client forwards valid trace headers to nodes, and no other headers of 
     { ...trace, session: expect.any(String), 'content-type': 'application/json' },
   ])
 })
+
+test.each(['get', 'delete'] as const)(
+  'without a majority, the error of %s names the nodes that were tried, and their last replies',
+  async (method) => {
+    const clock = new VirtualClock()
+    const ask: SendRequest = async (node, _, { signal }) => {
+      if (node === 'b') throw new RpcError('UNAVAILABLE', 'no route', { mayHaveHappened: false })
+      if (node === 'c' || clock.now() > 1_000) await sleep(clock, 60_000, signal)
+      return { status: 503, headers: {}, body: new TextEncoder().encode('{"detail":"there is no leader"}') }
+    }
+    const client = new KeyValueClient({ clock, random: new Random(1), nodes: ['a', 'b', 'c'], ask })
+    const failure = client[method](new Uint8Array(1)).catch((error: RpcError) => error.message)
+    await clock.runUntilIdle()
+    expect(await failure).toMatch(/^no answer within 10000 ms; tried a \(503: there is no leader\), b \(no route\), c$/)
+  },
+)
+
+test('an error names no node and no reply from before its call', async () => {
+  const clock = new VirtualClock()
+  const ask: SendRequest = async (_node, _request, { signal }) => {
+    if (clock.now() >= 5_000) await sleep(clock, 60_000, signal)
+    return { status: 503, headers: {}, body: new TextEncoder().encode('there is no leader') }
+  }
+  const client = new KeyValueClient({ clock, random: new Random(1), nodes: ['a', 'b'], ask, timeoutMs: 1_000 })
+  const read = () => client.get(new Uint8Array(1)).catch((error: RpcError) => error.message)
+  const first = read()
+  await clock.advance(5_000)
+  const second = read()
+  await clock.runUntilIdle()
+  expect(await first).toContain('tried a (503: there is no leader), b (503: there is no leader)')
+  expect(await second).toMatch(/^no answer within 1000 ms; tried [ab]$/)
+})

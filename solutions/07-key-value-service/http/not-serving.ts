@@ -8,9 +8,6 @@ import { parseTarget } from '#key-value-service/http/target'
 /** The response of `/health`. It is the same in every state of the node. */
 export const ALIVE: HttpResponse = json({ status: 'alive' })
 
-/** The reason that a node gives from the moment it is asked to stop. */
-export const SHUTTING_DOWN = 'this node is shutting down'
-
 /** A 503 response without `Retry-After`: the client should try another node at once instead of waiting for this one. */
 export function notServing(reason: string): HttpResponse {
   return problem('not-serving', reason)

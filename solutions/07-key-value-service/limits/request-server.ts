@@ -1,5 +1,8 @@
 /** What a stopping node needs from each of its servers (see `process/drain`). */
 
+/** The reason that a node gives from the moment it is asked to stop. */
+export const SHUTTING_DOWN = 'this node is shutting down'
+
 /** A server that executes requests. */
 export interface RequestServer {
   /** Whether a request is waiting for the service. A request that is waiting for its own client doesn't count. */

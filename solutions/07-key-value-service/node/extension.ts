@@ -73,6 +73,8 @@ export interface NodeContext {
   readonly writeLog: WriteLog
   /** The counters of all extensions. Empty before the backend is open. */
   counters(): readonly Counter[]
+  /** The value types of all extensions. Empty before the backend is open. */
+  valueTypes(): ValueTypes
   /** Exits the process. `path` is the directory that the error refers to. */
   fail(error: unknown, path: string): never
 }

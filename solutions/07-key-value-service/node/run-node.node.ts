@@ -11,6 +11,7 @@ import { ConfigLoader } from '#key-value-service/config/load-config.node'
 import { limitHeapGrowth, planMemory } from '#key-value-service/config/max-memory.node'
 import type { NodeConfig } from '#key-value-service/config/node-config'
 import { DEFAULT_COPIES } from '#key-value-service/config/storage-layout'
+import type { WriteLog } from '#key-value-service/log-record'
 import { compose } from '#key-value-service/node/compose'
 import type {
   BackendContext,
@@ -30,6 +31,7 @@ import { type DataDirectory, openDataDirectory } from '#key-value-service/proces
 import { DirectoryRefused } from '#key-value-service/process/data-directory-errors'
 import { EXIT, exitStatusOf } from '#key-value-service/process/exit-codes'
 import { nodeHelpOrVersion } from '#key-value-service/process/help.node'
+import { afterFileOperations } from '#key-value-service/process/lock-socket.node'
 import {
   exposureWarning,
   ignoreOutputErrors,
@@ -74,7 +76,7 @@ export async function runNode(args: readonly string[], extensions: readonly Node
   process.on('uncaughtException', fail) // Unhandled rejections arrive here too.
   ignoreOutputErrors()
   let stop = async () => {} // During start-up there is nothing to drain.
-  const shutDown = () => void stop().then(() => process.exit(EXIT.stopped))
+  const shutDown = () => void stop().then(() => afterFileOperations(() => process.exit(EXIT.stopped)))
   onShutdownSignal(shutDown)
 
   limitHeapGrowth()
@@ -83,11 +85,7 @@ export async function runNode(args: readonly string[], extensions: readonly Node
   redirectConsole(writeLog)
   for (const name of settings.unknown)
     writeLog(`${name} is not a setting of this node, and is ignored`, { level: 'warn' })
-  if (given.externalStore === undefined) await checkNewNodeStore(given)
-  // The directory's lock is never released explicitly. The lock ends when the process exits, so it is sure to outlast
-  // the last write.
-  if (given.externalStore === undefined)
-    directory = await openDataDirectory(given.directory, { ...given, members: given.founders })
+  if (given.externalStore === undefined) directory = await openOwnDirectory(given, writeLog)
   const options = { ...given, shards: directory?.identity.shards, copies: directory?.identity.copies }
   const connectors = extensions.flatMap((extension) => {
     const connect = extension.transports?.(extension.settings?.parse(options.values))
@@ -132,6 +130,16 @@ export async function runNode(args: readonly string[], extensions: readonly Node
     rejectChange: (change, status) => rejectUnsafeGrowth(options, reread, change, status),
     storeIdOf: (id) => backend.storeId ?? directory?.storageIdentity.directories.get(id),
   })
+}
+
+/**
+ * Opens the node's data directory. Its lock is never released explicitly. The lock ends when the process exits, so it is
+ * sure to outlast the last write.
+ */
+async function openOwnDirectory(given: NodeConfig, writeLog: WriteLog): Promise<DataDirectory> {
+  await checkNewNodeStore(given)
+  const onWarning = (text: string) => writeLog(text, { level: 'warn' })
+  return openDataDirectory(given.directory, { ...given, members: given.founders, onWarning })
 }
 
 /** Creates the extensions in list order, and returns the contributions of those that are active. */
@@ -215,7 +223,8 @@ async function openOwnReplica(
     onFatal: fail,
     // The process exits if the cluster has removed this node, or does not recognize its data directory. A removed
     // node drains first, because it may still owe the response to the request that removed it.
-    onRemoved: () => void directory.markRemoved().then((removal) => stop().then(() => fail(removal)), fail),
+    onRemoved: () =>
+      void directory.markRemoved().then((removal) => stop().then(() => afterFileOperations(() => fail(removal))), fail),
     onIdentityMismatch: (reason) => fail(new DirectoryRefused('STRANGER', directory.path, reason)),
   })
 }

@@ -23,17 +23,29 @@ import { holderOnWindows, lockOnWindows } from '#key-value-service/process/windo
 /** How many attempts to make when other processes change the lock during an attempt. */
 const ATTEMPTS_MAX = 100
 
+/** How to lock a directory. */
+export interface LockOptions {
+  /** Whether the directory is inside one that this process has locked, as a shard's is. It then needs no socket. */
+  readonly isNested?: boolean
+  /** Receives a log line if the lock was acquired without its socket. */
+  onWarning?(text: string): void
+}
+
 /**
  * Acquires the lock, and returns a function that releases it. Rejects with `DirectoryRefused` if a live process holds
- * the lock. A directory that `isNested` in one that this process has locked needs no socket of its own.
+ * the lock.
  */
-export async function lock(directory: string, isNested = false): Promise<() => Promise<void>> {
+export async function lock(directory: string, { isNested, onWarning }: LockOptions = {}): Promise<() => Promise<void>> {
   if (process.platform === 'win32') return lockOnWindows(directory)
   const own = await processIdentity(process.pid)
   if (own === undefined) throw new Error(`cannot determine the start time of this process (pid ${process.pid})`)
   const path = join(directory, 'lock')
+  let warning: string | undefined
+  const onFailure = (code: string | undefined) => {
+    warning = `cannot create a socket in ${directory} (${code}), so its lock works only within one container`
+  }
   // The socket must exist for as long as a link names its holder.
-  const stopListening = isNested ? () => {} : await listenAsHolder(directory, own)
+  const stopListening = isNested ? () => {} : await listenAsHolder(directory, own, onFailure)
   try {
     await acquire(path, own, directory)
     await deleteStaleSockets(directory, own)
@@ -41,6 +53,7 @@ export async function lock(directory: string, isNested = false): Promise<() => P
     stopListening()
     throw error
   }
+  if (warning !== undefined) onWarning?.(warning)
   return async () => {
     if ((await holderOf(path)) === own) await unlink(path)
     stopListening()

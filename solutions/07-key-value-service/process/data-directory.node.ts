@@ -26,13 +26,13 @@ import {
   type Identity,
   requireSame,
 } from '#key-value-service/process/data-directory-identity'
-import { lock } from '#key-value-service/process/data-directory-lock.node'
+import { type LockOptions, lock } from '#key-value-service/process/data-directory-lock.node'
 import { NodeDisk } from '#raft/disk/disk.node'
 import { PRIVATE_DIRECTORY_MODE, PRIVATE_FILE_MODE } from '#raft/disk/open-file.node'
 import { draftOf, replaceFile } from '#raft/replace-file'
 
 /** The options for opening a data directory, including the identity that the directory must have. */
-export interface DataDirectoryOptions extends Identity {
+export interface DataDirectoryOptions extends Identity, LockOptions {
   /**
    * Whether the node has run before. If it has, an empty directory is refused, because the node must have lost its log.
    * Such a node could vote twice in a term, and would lack entries that were counted towards a majority.
@@ -43,8 +43,6 @@ export interface DataDirectoryOptions extends Identity {
    * data may still be in that directory.
    */
   readonly overriddenDirectory?: string | undefined
-  /** Whether the directory is inside one that this process has locked, as the directory of a shard is. */
-  readonly isNested?: boolean
 }
 
 /** A data directory that this process has locked. */
@@ -74,7 +72,7 @@ export async function openDataDirectory(path: string, wanted: DataDirectoryOptio
     await findIdentity(path, wanted) // Check before anything is written.
     await rejectDataLeftBehind(path, wanted)
     const disk = await NodeDisk.open(path)
-    const unlock = await lock(path, wanted.isNested)
+    const unlock = await lock(path, wanted)
     const { cluster, id, members } = wanted
     let identity: Identity = { cluster, id, members }
     let storageIdentity: StorageIdentity

@@ -6,8 +6,6 @@
 import { REQUEST_TIMEOUT_MS } from '#key-value-service/limits/node-limits'
 import type { RequestServer } from '#key-value-service/limits/request-server'
 import { type Clock, sleep } from '#message-passing/clock'
-import { OpenConnections } from '#networking/server/open-connections'
-import type { ConnectionHandler } from '#networking/transport'
 
 /** How long a stopping node waits for a client to finish sending its request, or to read its responses. */
 export const DRAIN_TIMEOUT_MS = 500
@@ -101,22 +99,4 @@ export class Drain {
 
 function anyIsExecuting(servers: readonly RequestServer[]): boolean {
   return servers.some(({ isExecuting }) => isExecuting)
-}
-
-/** Tracks the open Redis connections. */
-export class ClientDrain {
-  readonly #connections = new OpenConnections()
-
-  /** Wraps a connection handler so that its connections are tracked. */
-  track(onConnection: ConnectionHandler): ConnectionHandler {
-    return this.#connections.track(onConnection)
-  }
-
-  /**
-   * Makes each connection behave as if the client had closed its side: pending requests are answered, and then the
-   * connection closes. Resolves when all connections have closed. Close the listener before you call this.
-   */
-  close(clock: Clock): Promise<void> {
-    return this.#connections.end(clock, ABORT_AFTER_MS, new Error('the node is shutting down'))
-  }
 }

@@ -12,15 +12,28 @@ import { chmod, readdir, rm } from 'node:fs/promises'
 import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { DirectoryRefused } from '#key-value-service/process/data-directory-errors'
-import { PRIVATE_FILE_MODE } from '#raft/disk/open-file.node'
 
 const SOCKET_NAME = /^lock\.([\w-]{1,64})\.socket$/
 
 /**
- * Listens on the socket of `holder`, which is this process, and returns a function that deletes the socket. Does
- * nothing if the system or the file system has no such sockets. Rejects with `DirectoryRefused` if the socket exists.
+ * Connecting requires write permission, and the next holder may be another user than this one. The socket carries no
+ * data, and the directory's mode decides who can reach it.
  */
-export async function listenAsHolder(directory: string, holder: string): Promise<() => void> {
+const SOCKET_MODE = 0o666
+
+/** How long an exit waits for a moment at which no file operation is pending. It counts toward the limit of a stop. */
+export const EXIT_DELAY_MS_MAX = 800
+
+/**
+ * Listens on the socket of `holder`, which is this process, and returns a function that deletes the socket. Does
+ * nothing on other systems than Linux, and only calls `onFailure` if the file system cannot create the socket. Rejects
+ * with `DirectoryRefused` if the socket exists.
+ */
+export async function listenAsHolder(
+  directory: string,
+  holder: string,
+  onFailure: (code: string | undefined) => void,
+): Promise<() => void> {
   if (process.platform !== 'linux') return () => {}
   const descriptor = openSync(directory, 'r')
   const path = socketPath(descriptor, holder)
@@ -29,13 +42,15 @@ export async function listenAsHolder(directory: string, holder: string): Promise
     await once(server.listen({ path, exclusive: true }), 'listening')
   } catch (error) {
     closeSync(descriptor)
-    if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') return () => {} // `listen` only emits system errors.
-    throw new DirectoryRefused('IN_USE', directory, `is used by process ${process.pid}`)
+    const { code } = error as NodeJS.ErrnoException // `listen` only emits system errors.
+    if (code === 'EADDRINUSE') throw new DirectoryRefused('IN_USE', directory, `is used by process ${process.pid}`)
+    onFailure(code)
+    return () => {}
   }
   server.on('error', () => {}) // The caller has connected even if this process fails to accept the connection.
   const onExit = () => deleteAtExit(path)
   process.on('exit', onExit)
-  await chmod(path, PRIVATE_FILE_MODE).catch(() => {}) // Some file systems have no modes.
+  await chmod(path, SOCKET_MODE).catch(() => {}) // Some file systems have no modes.
   let isOpen = true
   return () => {
     if (!isOpen) return
@@ -75,16 +90,33 @@ export async function deleteStaleSockets(directory: string, own: string): Promis
 }
 
 /**
+ * Calls `exit` as soon as no file operation is pending, so that the exiting process can delete its socket. If the disk
+ * stays busy for `EXIT_DELAY_MS_MAX`, calls it anyway, and the socket remains.
+ */
+export function afterFileOperations(exit: () => void): void {
+  const deadlineMs = performance.now() + EXIT_DELAY_MS_MAX
+  const check = () => {
+    if (hasPendingFileOperation() && performance.now() < deadlineMs) setTimeout(check, 1)
+    else exit()
+  }
+  check()
+}
+
+/**
  * Some programs cannot copy a directory that contains a socket, so an exiting process deletes its socket. It keeps the
  * socket while a file operation is pending, because the lock must outlast the last write.
  */
 function deleteAtExit(path: string): void {
-  if (process.getActiveResourcesInfo().some((name) => name.startsWith('FSReq'))) return
+  if (hasPendingFileOperation()) return
   try {
     unlinkSync(path)
   } catch {
     // The next holder deletes the socket, if it still exists.
   }
+}
+
+function hasPendingFileOperation(): boolean {
+  return process.getActiveResourcesInfo().some((name) => name.startsWith('FSReq'))
 }
 
 async function holdersWithSockets(directory: string): Promise<readonly string[]> {

@@ -6,8 +6,8 @@ import { type Client, type Handler, type Handlers, nameOf, reply, replyTo } from
 import { checkOnly, whenAdmitted } from '#key-value-service/redis/read-modify-write'
 import { type Outcome, type RequestHeaders, type Service, SHARDS } from '#key-value-service/service'
 import { toBinaryString } from '#key-value-service/store/binary-string'
-import { USERS_KEY } from '#key-value-service/store/growth'
 import { RESTORE_MARKER } from '#key-value-service/store/restore-epoch'
+import { USERS_KEY } from '#key-value-service/store/users-key'
 import { errorReply, OK, type Reply } from '#networking/resp/reply'
 
 const NONE = new Uint8Array(0)

@@ -23,6 +23,8 @@ export class RespServer implements ServerState, RequestServer {
   totalCommands = 0
   /** The number of clients in a blocking command. */
   waiting = 0
+  /** Whether the node is shutting down, and is ending its connections. */
+  isStopping = false
   /** Whether the node is shutting down, and starts no more operations. */
   isRejecting = false
   /** The command handlers, by lowercase name. */

@@ -132,14 +132,21 @@ async function negotiateDirectories(options: BootstrapOptions): Promise<Director
     onRefused: (reason) => onLog?.(reason, { level: 'warn' }),
   })
   await peers.start()
-  const cancel = clock.schedule(WAIT_NOTICE_MS, () => {
-    const condition = founders.includes(id) ? `for ${missing().join(', ')}` : 'to be added to the cluster'
-    onLog?.(`${id} has an empty data directory and is waiting ${condition}`)
-  })
+  const cancel = clock.schedule(WAIT_NOTICE_MS, () => onLog?.(waitNotice(options, founders.includes(id), missing())))
   const directories = await settled
   cancel()
   await peers.stop()
   return directories
+}
+
+/** Says what a server is waiting for. A peer doesn't tell a server of another cluster why it rejects that server. */
+function waitNotice(options: BootstrapOptions, isFounder: boolean, missing: readonly ServerId[]): string {
+  const { id, cluster, sharedSettings } = options
+  const condition = isFounder ? `for ${missing.join(', ')}` : 'to be added to the cluster'
+  const notice = `${id} has an empty data directory and is waiting ${condition}`
+  if (sharedSettings === undefined) return notice // the replica of a shard has no flags to check
+  const ifMet = isFounder ? 'If they are running' : 'If it has been added'
+  return `${notice}. ${ifMet}, check that --cluster ${cluster} is the same on all nodes`
 }
 
 function listOf(founders: readonly ServerId[], introductions: ReadonlyMap<ServerId, HandshakeState>): Directories {

@@ -24,10 +24,10 @@ export function firstRefusal(answer: Answer): Refusal | undefined {
 export class StepRefused extends Error {
   override readonly name = 'StepRefused'
   readonly code = 'STEP_REFUSED'
-  readonly reason: Refusal
+  readonly reason: string
 
   /** `action` completes the phrase "cannot …", for example `save the position`. */
-  constructor(action: string, reason: Refusal) {
+  constructor(action: string, reason: string) {
     super(`cannot ${action}: the store refused the write (${reason})`)
     this.reason = reason
   }

@@ -10,7 +10,7 @@ import { fromBinaryString } from '#key-value-service/store/binary-string'
 import type { ValueType } from '#key-value-service/store/value-type'
 import type { Delivery, Entry } from '#streams-and-shards/stream'
 import { type AppliedChange, changeStream } from '#streams-and-shards/stream/apply'
-import { changeCodec, queryCodec, type StreamChange } from '#streams-and-shards/stream/format'
+import { changeCodec, decodeStreamResult, queryCodec, type StreamChange } from '#streams-and-shards/stream/format'
 import { formatId } from '#streams-and-shards/stream/id'
 import { queryStream, workOfQuery } from '#streams-and-shards/stream/query'
 import { answerWith, countItems, toResultDelivery, toResultEntry } from '#streams-and-shards/stream/result'
@@ -69,6 +69,10 @@ export const stream: ValueType<StreamState> = {
     const answer = queryStream(values, decoded.value, nowMs)
     if (typeof answer === 'object') charge?.(workOfQuery(values[0], decoded.value, answer))
     return answerOf(answer)
+  },
+  failureIn(answer) {
+    const result = decodeStreamResult(answer)
+    return result?.kind === 'failed' ? result.reason : undefined
   },
   sizeOf: ({ stream: { entries }, pendingBytes, nameBytes }) =>
     nameBytes + pendingBytes + entries.payloadBytes + entries.size * ITEM_OVERHEAD_BYTES,

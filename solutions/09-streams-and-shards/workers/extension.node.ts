@@ -47,6 +47,7 @@ function startWorker(node: NodeContext, worker: EventWorker, service: Service): 
     ...{ clock, keys, group, partitionCount, keyOf },
     decide: validateOutgoing(worker.decide, streamLog),
     log: streamLog,
+    valueTypes: node.valueTypes(),
     name: `${options.id}-${randomUUID().slice(0, 8)}`,
     onFailure: ({ error }) => {
       const failure = `${label} failed and will retry: ${describeFailure(error)}`
@@ -55,6 +56,12 @@ function startWorker(node: NodeContext, worker: EventWorker, service: Service): 
     },
     onParked: (partition, { at }, why) =>
       node.log(`${label} parked the event ${at} of ${streamLog.nameOf(partition)}: ${why}`, { level: 'warn' }),
+    onPartlyApplied: (partition, { at }, why) => {
+      const event = `the event ${at} of ${streamLog.nameOf(partition)}`
+      node.log(`${label}: ${event} was applied only in part, and is not retried: a change was rejected (${why})`, {
+        level: 'warn',
+      })
+    },
     onPartitions: (own) =>
       node.log(`${label} handles ${own.map((each) => streamLog.nameOf(each)).join(', ') || 'nothing'}`),
   })

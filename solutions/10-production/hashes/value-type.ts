@@ -1,6 +1,6 @@
 /** The hash value type: how the store changes, queries, measures and snapshots a hash. */
 import { refused } from '#key-value-service/operation'
-import { fromBinaryString, valueIn } from '#key-value-service/store/binary-string'
+import { fromBinaryString, toBinaryString, valueIn } from '#key-value-service/store/binary-string'
 import type { ValueType } from '#key-value-service/store/value-type'
 import { applyChange, unchanged } from '#production/hashes/apply-change'
 import { changeCodec, type HashChange, queryCodec } from '#production/hashes/format'
@@ -24,6 +24,7 @@ export const hashType: ValueType<Hash> = {
     const query = queryCodec.decode(encoded)
     return query === undefined ? refused('unknown type') : runQuery(hash, query)
   },
+  failureIn: (answer) => (answer.kind === 'value' ? toBinaryString(answer.value) : undefined),
   summary: (hash) => fromBinaryString(String(hash.size)),
   capture: (hash) => encodeChunks(hash.nextPosition, hash.fields.snapshot()),
   isCopyable: true,

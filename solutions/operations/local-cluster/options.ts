@@ -22,7 +22,10 @@ export const SUPERVISOR_FLAGS = {
     scope: 'bootstrap',
   },
   data: { value: 'DIR', help: "the cluster's data directory (default: .data)" },
-  port: { value: 'N', help: "the first node's Redis port; the other nodes use the following ones (default: 6380)" },
+  port: {
+    value: 'N',
+    help: 'number the Redis ports from N, the HTTP ports from N+2000, and the peer ports normally from N+10000 (default: 6380)',
+  },
 } satisfies SettingSpecs
 
 /** The flags of a cluster on this machine: those of the supervisor, and the settings that it passes to its nodes. */

@@ -1,5 +1,6 @@
 /** `npm run kv` runs a replicated key-value service on this machine, with one process per node. */
 
+import { join } from 'node:path'
 import { flagsConsumedByNpm, readFlags } from '#key-value-service/config/flags.node'
 import { formatArguments, namesByKind, resolveAliases, type SettingGroup } from '#key-value-service/config/setting-spec'
 import { DEFAULT_STATELESS_CLUSTER, type ExternalStore } from '#key-value-service/config/storage-layout'
@@ -8,6 +9,7 @@ import type { Status } from '#key-value-service/service'
 import { AdminRequestError } from '#operations/admin/admin-client.node'
 import { AwakeClock } from '#operations/admin/awake-clock.node'
 import { reportError, reportEvent } from '#operations/cli/report.node'
+import { restoreLinks } from '#operations/dashboard/fault-injection/fault-injector.node'
 import { type PreparedCluster, prepareCluster } from '#operations/local-cluster/directories.node'
 import { LocalCluster } from '#operations/local-cluster/local-cluster'
 import { nodeArgv } from '#operations/local-cluster/node-argv.node'
@@ -71,6 +73,8 @@ async function supervise(typed: readonly string[], groups: readonly SettingGroup
     // case, report that the directory is in use instead of the port error.
     throw inUse ?? error
   })
+  // The dashboard's address is printed only once there is a leader, which the last run's cuts could prevent.
+  for (const id of prepared.members) if (!prepared.refused.has(id)) restoreLinks(join(directory, id))
   const recorded = groups.flatMap((group) => formatArguments(group.valuesFor?.(prepared.division) ?? {}))
   return run(directory, prepared, members, [...new Set([...forNodes, ...recorded])])
 }

@@ -60,7 +60,11 @@ export function startProcess({ args, source, onMessage, onEnd }: ProcessOptions)
   })
   return {
     pid: child.pid,
-    stop: () => (process.platform === 'win32' ? child.connected && child.send(STOP) : child.kill('SIGTERM')),
+    stop() {
+      if (process.platform === 'win32') return void (child.connected && child.send(STOP))
+      child.kill('SIGTERM')
+      child.kill('SIGCONT') // a paused process handles the signal only once it is resumed
+    },
     kill: () => child.kill('SIGKILL'),
   }
 }

@@ -49,7 +49,7 @@ test.each([
   expect(await isPaused(7, 'darwin')).toBe(output.startsWith('T'))
 })
 
-test('on a file system without sockets, the link alone locks the directory', async (context) => {
+test('on a file system without sockets, the link alone locks the directory, and the holder logs that once', async (context) => {
   onlyOnLinux(context, 'has a socket in its lock')
   const folder = temporaryFolder('no-sockets')
   onTestFinished(() => fs.rmSync(folder, { recursive: true }))
@@ -57,10 +57,22 @@ test('on a file system without sockets, the link alone locks the directory', asy
     process.nextTick(() => this.emit('error', Object.assign(new Error('not supported'), { code: 'ENOTSUP' })))
     return this
   })
-  const unlock = await lock(folder)
+  const onWarning = vi.fn()
+  const unlock = await lock(folder, { onWarning })
   expect(fs.readdirSync(folder)).toEqual(['lock'])
-  await expect(lock(folder)).rejects.toThrow(`is used by process ${process.pid}`)
+  await expect(lock(folder, { onWarning })).rejects.toThrow(`is used by process ${process.pid}`)
+  expect(onWarning.mock.calls).toEqual([[expect.stringMatching(/ENOTSUP.* only within one container/)]])
   await unlock()
+})
+
+test('any user who can enter the directory can check the socket, even if root has left it behind', async (context) => {
+  onlyOnLinux(context, 'has a socket in its lock')
+  const folder = temporaryFolder('socket-mode')
+  onTestFinished(() => fs.rmSync(folder, { recursive: true }))
+  const unlock = await lock(folder)
+  const { mode } = fs.statSync(join(folder, `lock.${await processIdentity(process.pid)}.socket`))
+  await unlock()
+  expect(mode & 0o222, 'connecting requires write permission').toBe(0o222)
 })
 
 test('on Windows, a process keeps lock.open open for exclusive access, and lock.pid names it', async () => {

@@ -1,16 +1,18 @@
 /** How a node drains its client connections at shutdown. */
 import { expect, test } from 'vitest'
-import { ABORT_AFTER_MS, ClientDrain } from '#key-value-service/process/drain'
+import { SHUTTING_DOWN } from '#key-value-service/limits/request-server'
+import { ABORT_AFTER_MS } from '#key-value-service/process/drain'
 import { respApi } from '#key-value-service/redis/connection'
 import type { OutcomeCallback, Service } from '#key-value-service/service'
 import { macrotask } from '#message-passing/macrotask'
 import { VirtualClock } from '#message-passing/virtual-clock'
+import { OpenConnections } from '#networking/server/open-connections'
 import type { Connection, ConnectionEvents } from '#networking/transport'
 
 /** Connects a client whose requests the test completes. It closes when the node does. */
 function connected() {
   const actions: string[] = []
-  const clients = new ClientDrain()
+  const clients = new OpenConnections()
   const clock = new VirtualClock()
   const pending: OutcomeCallback[] = []
   const service: Service = {
@@ -41,7 +43,7 @@ function connected() {
     clock,
     send,
     answer: () => pending.shift()?.({ kind: 'done' }),
-    close: () => clients.close(clock),
+    close: () => clients.end(clock, ABORT_AFTER_MS, new Error(SHUTTING_DOWN)),
   }
 }
 
@@ -74,5 +76,5 @@ test('a connection whose request never completes is aborted in the end', async (
   expect(actions).toEqual([])
   await clock.advance(1)
   await closed
-  expect(actions).toEqual(['the node is shutting down'])
+  expect(actions).toEqual(['this node is shutting down'])
 })

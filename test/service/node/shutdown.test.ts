@@ -1,5 +1,6 @@
 /** A node shuts down in a fixed order, and before its supervisor's timeout. */
 import { expect, test } from 'vitest'
+import { EXIT_DELAY_MS_MAX } from '#key-value-service/process/lock-socket.node'
 import { nodeShutdown, shutdownWarnings } from '#key-value-service/process/shutdown'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import { STOP_MS_MAX } from '#operations/local-cluster/supervisor'
@@ -15,7 +16,7 @@ test('shutdown answers clients before it transfers leadership, and stops the nod
   const clients = { refuse: never('refuse'), answer: never('answer'), finish: never('finish'), close: never('close') }
   const stop = { ...clients, handOver: never('hand over'), end: never('end') }
   const shutdown = nodeShutdown(clock, stop)
-  expect(shutdown.msMax, 'after this the supervisor kills it').toBeLessThan(STOP_MS_MAX)
+  expect(shutdown.msMax + EXIT_DELAY_MS_MAX, 'after this the supervisor kills it').toBeLessThan(STOP_MS_MAX)
   expect(STOP_MS_MAX, "systemd's TimeoutStopSec").toBeLessThan(10_000)
   const ends = observe(shutdown.begin())
   await clock.advance(shutdown.msMax)

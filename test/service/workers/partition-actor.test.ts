@@ -2,6 +2,8 @@ import { describe, expect, test, vi } from 'vitest'
 import { ActorSystem } from '#actors/system'
 import type { ActorFailure } from '#actors/system-context'
 import { VALUE_BYTES_MAX } from '#key-value-service/store'
+import { HASH, type HashChange, changeCodec as hashChanges } from '#production/hashes/format'
+import { hashType } from '#production/hashes/value-type'
 import { json } from '#serialization/json/json'
 import { string, struct, u53, union } from '#serialization/schema'
 import type { EventLog } from '#streams-and-shards/events/event-log'
@@ -207,9 +209,34 @@ test('an event whose change to a stream is rejected is reported as applied in pa
   const store = new LeasedStore() // it has no streams
   const append = appendTo(stateKey(share, 'receipts'), { customer: 'ada' })
   const partial: EventHandler = async (event, lookAt) => ({ ...(await decide()(event, lookAt)), changes: [append] })
-  const failures = await runActor(store, await logOf('ada'), partial)
-  expect(failures.map(({ error }) => `${error}`)).toEqual([expect.stringContaining('was applied only in part')])
+  const onPartlyApplied = vi.fn()
+  expect(await runActor(store, await logOf('ada'), partial, { onPartlyApplied })).toEqual([])
+  expect(onPartlyApplied).toHaveBeenCalledOnce()
   expect([await store.own('ada'), await parkedIn(store)]).toEqual(['1 ', ''])
+})
+
+const receipts = stateKey(share, 'receipts')
+const receipt = (ms: number) => appendTo(receipts, { paid: 'yes' }, { ms, seq: 0 })
+const toHash = (change: HashChange) =>
+  ({ kind: 'other', key: receipts, type: HASH, change: hashChanges.encode(change) }) as const
+const name = new TextEncoder().encode('total')
+const setField = toHash({ kind: 'set', fields: [{ name, value: name }] })
+
+test.each([
+  ['too low', [receipt(5), receipt(5), receipt(9)]],
+  ['not an integer', [setField, toHash({ kind: 'increment', name, by: 1n }), setField]],
+])('a change that its value type rejects as %s is reported, and the next event is handled', async (reason, changes) => {
+  const valueTypes = { [STREAM]: stream, [HASH]: hashType }
+  const store = new LeasedStore(valueTypes)
+  const changing: EventHandler = async (event, lookAt) => ({
+    ...(await decide()(event, lookAt)),
+    changes: changes.slice(event.serial - 1, event.serial),
+  })
+  const onPartlyApplied = vi.fn()
+  const failures = await runActor(store, await logOf('ada', 'ada', 'ada'), changing, { valueTypes, onPartlyApplied })
+  expect(failures, 'a restart would delay the next event, and the outbox').toEqual([])
+  expect(onPartlyApplied.mock.calls).toEqual([[share.partition, expect.objectContaining({ at: '2' }), reason]])
+  expect([await store.own('ada'), await parkedIn(store)]).toEqual(['1 2 3 ', ''])
 })
 
 test('an archived sender’s duplicates are skipped however late they arrive, until its key is deleted', async () => {

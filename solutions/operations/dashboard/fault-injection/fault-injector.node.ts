@@ -99,6 +99,11 @@ export class FaultInjector implements Devices {
   }
 }
 
+/** Restores the links of the node whose data directory is at `path`. The node must not be running. */
+export function restoreLinks(path: string): void {
+  rmSync(join(path, CUT_LINKS), { force: true })
+}
+
 function readCuts(path: string): readonly ServerId[] {
   try {
     const { version, cutFrom } = JSON.parse(readFileSync(path, 'utf8'))

@@ -6,7 +6,10 @@ import { ConfigLoader } from '#key-value-service/config/load-config.node'
 import { openDataDirectory, retireDirectory } from '#key-value-service/process/data-directory.node'
 import { lock } from '#key-value-service/process/data-directory-lock.node'
 import { ListenFailed } from '#networking/transport'
+import { TcpTransport } from '#networking/transport/tcp.node'
+import { FaultInjector } from '#operations/dashboard/fault-injection/fault-injector.node'
 import { findIdentity, prepareCluster } from '#operations/local-cluster/directories.node'
+import { membersAt } from '#operations/local-cluster/options'
 import { etcdSettings } from '#production/etcd/settings.node'
 import { EXTENSION_SETTINGS } from '#production/settings.node'
 import { notOnWindows } from '../../../harness/windows.ts'
@@ -51,7 +54,7 @@ async function start(...args: readonly string[]) {
 async function stop(signal = 'SIGINT'): Promise<void> {
   kv.signals.emit(signal)
   await kv.clock.advance(0)
-  expect(child(-1).received).toEqual([process.platform === 'win32' ? 'stop' : 'SIGTERM'])
+  expect(child(-1).received).toEqual(process.platform === 'win32' ? ['stop'] : ['SIGTERM', 'SIGCONT']) // it may be paused
   for (const { received, exit } of kv.children) if (received.length > 0) exit(0)
 }
 
@@ -59,7 +62,14 @@ async function stop(signal = 'SIGINT'): Promise<void> {
 async function prepareRunning(layout = {}, more = {}) {
   const prepared = await prepareCluster(kv.folder, 3, kv.clock, layout)
   await lock(join(kv.folder, 'a'))
-  const status = { id: 'a', pid: process.pid, leader: 'b', members: members.map((id) => ({ id })), retired: [] }
+  const status = {
+    id: 'a',
+    version: '0.18.0',
+    pid: process.pid,
+    leader: 'b',
+    members: members.map((id) => ({ id })),
+    retired: [],
+  }
   kv.respond = (request) =>
     request.startsWith('GET') ? [200, { ...status, ...more, shards: [{ nodes: ['d'] }] }] : 204
   return prepared
@@ -103,6 +113,22 @@ test('kv gives the cluster’s shards and copies to a node that has not joined y
   writeFileSync(join(kv.folder, 'a/log/1.wal'), 'a vote')
   const { exitCode } = await start(data)
   expect(settingsOf(2)).toMatchObject({ id: 'c', shards: '4', copies: '5' })
+  await stop()
+  await exitCode
+})
+
+test('kv starts without the links that were cut in its last run, but a node that it restarts keeps its cuts', async () => {
+  await (await prepareCluster(kv.folder, 3, kv.clock)).close()
+  const addresses = new Map(membersAt(6380, members).map(({ id, forPeers }) => [id, forPeers]))
+  const faultsOf = (id: string) => new FaultInjector(join(kv.folder, id), new TcpTransport(), addresses)
+  for (const id of ['b', 'c']) faultsOf(id).cutLink('a', true)
+  const { exitCode } = await start(data, '--playground')
+  expect(members.flatMap((id) => faultsOf(id).cutFrom)).toEqual([])
+  faultsOf('b').cutLink('a', true)
+  child(1).exit(null, 'SIGKILL')
+  await kv.clock.advance(1_000)
+  expect(await kv.run(data), 'the exit code of a second kv').toBe(3)
+  expect([settingsOf(3).id, faultsOf('b').cutFrom]).toEqual(['b', ['a']])
   await stop()
   await exitCode
 })

@@ -6,9 +6,11 @@ import { connect } from 'node:net'
 import { join } from 'node:path'
 import { beforeEach, expect, test, vi } from 'vitest'
 import { WebSocket } from 'ws'
+import { macrotask } from '#message-passing/macrotask'
 import { formatAddress } from '#networking/transport'
 import { digestOf } from '#production/auth/token.node'
 import { NodeDisk } from '#raft/disk/disk.node'
+import { changeCodec, fieldsCodec } from '#streams-and-shards/stream/format'
 import { stubProcess } from '../fake-process.ts'
 import { InProcessNodes } from '../in-process-nodes.ts'
 
@@ -99,6 +101,35 @@ test('a node starts its log with its warnings, serves all features, and exits wi
   await expect(nodes.redis('PING')).rejects.toThrow('ECONNREFUSED')
 })
 
+test('a stopped node exits only after its last file operation, so that it can delete its socket', async () => {
+  await nodes.start('a')
+  await nodes.redis('SET tea 1')
+  const resources = vi.spyOn(process, 'getActiveResourcesInfo').mockReturnValue(['FSReqPromise'])
+  nodes.signals.emit('SIGTERM')
+  while (resources.mock.calls.length + nodes.exitCodes.length === 0) {
+    await macrotask()
+    await nodes.clock.advance(10)
+  }
+  resources.mockRestore()
+  expect(nodes.exitCodes).toEqual([])
+  await nodes.until(() => nodes.exitCodes.length > 0)
+  expect(nodes.exitCodes).toEqual([0])
+})
+
+test('a node logs that a stream has rejected the append of its worker', async () => {
+  const change = changeCodec.encode({ kind: 'append', fields: fieldsCodec.encode([]), ms: 5, isNew: true })
+  const append = `{ kind: 'other', key: Buffer.from('orders{0}'), type: 'stream', change: Buffer.from([${change}]) }`
+  const decide = `async () => ({ writes: [], events: [], changes: [${append}] })`
+  const file = join(nodes.folder, 'worker.mjs')
+  writeFileSync(
+    file,
+    `export const worker = { group: 'g', log: 'orders', partitions: 1, keyOf: () => '', decide: ${decide} }`,
+  )
+  await nodes.start('a', `--worker=${file}`)
+  await nodes.redis('XADD orders{0} 9-1 event ada')
+  await nodes.logs('was applied only in part')
+})
+
 test('with --log json, console output becomes records, and only errors go to standard error', async () => {
   await nodes.start('a', '--log=json', '--existing')
   expect([await exitCode(), JSON.parse(nodes.stderr.pop() ?? '').level]).toEqual([3, 'error'])
@@ -180,15 +211,15 @@ test.each([[[]], [['--shards=2']]])(
 
 test('a founder with an empty directory is alive but not ready, and says which nodes it is waiting for', async () => {
   await startWaiting('a', `--members=${nodes.members('ab')}`)
-  await nodes.logs('a has an empty data directory and is waiting for b')
+  await nodes.logs('a has an empty data directory and is waiting for b. If they are running, check that --cluster blue')
   expect((await nodes.http('a GET /health'))[0]).toBe(200)
   const detail = 'this node is starting: waiting for all founding members to start'
   expect(await nodes.http('a GET /ready')).toMatchObject([503, { detail }])
 })
 
-test('a node with a new name says that it is waiting to be added', async () => {
+test('a node with a new name says that it is waiting to be added, and under which --cluster', async () => {
   await startWaiting('b', `--members=${nodes.members('ab')}`, '--founders=a')
-  await nodes.logs('b has an empty data directory')
+  await nodes.logs('waiting to be added to the cluster. If it has been added, check that --cluster blue is')
   const detail = 'this node is starting: waiting to be added to the cluster'
   expect(await nodes.http('b GET /keys')).toMatchObject([503, { detail }])
 })

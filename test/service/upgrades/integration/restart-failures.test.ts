@@ -18,6 +18,8 @@ class FakeCluster {
   readonly downUntilMs = new Map<string, number>()
   /** The nodes that were asked to stop, in order. */
   readonly stopped: string[] = []
+  /** The versions of the nodes that don't run 0.18.0. */
+  readonly versions = new Map<string, string>()
   /** The most nodes that were down at once. */
   downMax = 0
   /** Called after each request has taken effect. It may replace the response, or throw to lose it. */
@@ -71,7 +73,8 @@ class FakeCluster {
     const members = IDS.map((each) => ({ id: each }))
     const raft = { role: 'follower', leader: 'a', term: 1, commitIndex: 1, appliedIndex: 1, members, learners: [] }
     const release = starts > 0 ? 'two' : 'one'
-    return { ...raft, id, pid: 2 ** 31 - 1, startedMs: starts, release, shards: 2, retired: [] }
+    const version = this.versions.get(id) ?? '0.18.0'
+    return { ...raft, id, pid: 2 ** 31 - 1, startedMs: starts, version, release, shards: 2, retired: [] }
   }
 }
 
@@ -116,6 +119,14 @@ describe('restart', SLOW, () => {
       cluster.intercept = (_, path) => void (path === '/cluster/stop' && cluster.downUntilMs.set('c', Infinity))
       await expect(restart(cluster)).rejects.toThrow(/no response from c .* Restarted: b$/)
       expect(cluster.stopped).toEqual(['b'])
+    }),
+  )
+
+  test.each(['0.17.1', '0.9.0'])('stops no node if one of them runs %s', (version) =>
+    simulate(async (cluster) => {
+      cluster.versions.set('c', version)
+      await expect(restart(cluster)).rejects.toThrow(/^c runs a release before 0.18.0: .* No node was restarted$/)
+      expect(cluster.stopped).toEqual([])
     }),
   )
 
