@@ -65,6 +65,8 @@ export interface FileSystem {
 export class HostProcess {
   readonly name: string
   readonly random: Random
+  /** The time of day at which `nowMs` was 0. Like `performance.timeOrigin`, it ignores later jumps of the clock. */
+  readonly originMs: number
   /** Called when the process ends. They release resources, and must not run the application's code. */
   readonly cleanups = new Set<() => void>()
   /** The process's own copies of objects that Node shares, such as the global HTTP agent, by the shared object. */
@@ -107,6 +109,7 @@ export class HostProcess {
     this.name = name
     this.random = random
     this.#os = os
+    this.originMs = this.wallMs - Math.floor(this.nowMs)
   }
 
   /** Undefined once the process has ended, so that a stray reference to the process doesn't keep its run in memory. */

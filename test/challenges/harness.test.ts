@@ -44,6 +44,16 @@ describe('a solution', () => {
   test.each([
     ['throws', `${ECHO}\nnode.every(100, () => null.length)`, /n\d threw TypeError.*\n\s+at mine.ts:5/],
     [
+      'throws a plain object',
+      `node.on('echo', () => { throw { code: 11, text: 'closed' } })`,
+      /n\d threw {"code":11,"text":"closed"}/,
+    ],
+    [
+      'throws an object that JSON cannot hold',
+      `const error = { seat: 12n, text: 'closed' }; error.cause = error; throw error`,
+      /n\d threw {seat: 12, text: closed, cause: …}/,
+    ],
+    [
       'throws in a handler',
       `node.on('echo', ({ body }) => body.echo)`,
       /> +\d+ ms +c\d to n\d: echo {"echo".* → no reply yet/,

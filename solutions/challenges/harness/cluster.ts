@@ -1,5 +1,6 @@
 /** The simulated network of a run, with its limits, and the interface through which nodes are attached to it. */
 import { Agreements } from '#challenges/harness/agreement'
+import { formatAnyValue } from '#challenges/harness/any-value'
 import { SimulatedStorage } from '#challenges/harness/disk'
 import { MessagingNode, toJson } from '#challenges/harness/messaging'
 import { NodeRecorder } from '#challenges/harness/node-recorder'
@@ -8,7 +9,6 @@ import { SimulationWithStragglers } from '#challenges/harness/stragglers'
 import { formatMs, formatValue, type Violation } from '#challenges/harness/workload'
 import { type Body, type NodeProgram, RpcError } from '#challenges/node'
 import { constant, exponential, uniform } from '#message-passing/distributions'
-import { errorMessage } from '#message-passing/error-message'
 import type { Host } from '#message-passing/simulation/host'
 import type { Trace } from '#message-passing/simulation/trace'
 
@@ -113,7 +113,8 @@ export class Cluster {
   /** Fails the run because a program threw. */
   failWith(host: string, error: unknown): void {
     if (this.#violation !== undefined) return // a flood ends with thousands of errors, and stacks are slow to format
-    const what = error instanceof Error ? `${error.name}: ${error.message}` : errorMessage(error)
+    const what =
+      error instanceof Error ? `${error.name}: ${error.message}` : formatAnyValue(error).slice(0, NOTE_CHARACTERS_MAX)
     const seen = `at ${formatMs(this.simulation.nowMs)}, ${host} threw ${what}${ownFrames(error)}`
     this.fail({ rule: NO_ERRORS_RULE, seen, lesson: '/challenges/reference#errors', provesCause: true })
   }

@@ -1,5 +1,6 @@
 /** Deterministic replacements for the globals through which a solution could reach real time, randomness or I/O. */
 
+import { formatAnyValue } from '#challenges/harness/any-value'
 import { RealDate, realGlobals } from '#challenges/harness/realm'
 import type { Node } from '#challenges/node'
 import type { CancelTimer } from '#message-passing/clock'
@@ -51,7 +52,7 @@ const LOGGING_METHODS = 'log info warn error debug trace dir dirxml table group 
 
 /** Has every method of the Console standard. Those without a meaning of their own here log their arguments. */
 function simulatedConsole(node: Node): object {
-  const log = (...values: unknown[]): void => node.log(values.map(formatLogged).join(' '))
+  const log = (...values: unknown[]): void => node.log(values.map(formatAnyValue).join(' '))
   const counts = new Map<string, number>()
   const startsMs = new Map<string, number>()
   const timeLog = (label = 'default'): void => log(`${label}: ${node.clock.now() - (startsMs.get(label) ?? 0)} ms`)
@@ -125,15 +126,4 @@ function abortAfter(node: Node, delayMs: number): AbortSignal {
   const controller = new AbortController()
   node.clock.schedule(delayMs, () => controller.abort(new DOMException('The operation timed out', 'TimeoutError')))
   return controller.signal
-}
-
-function formatLogged(value: unknown): string {
-  if (typeof value !== 'object' || value instanceof Error) return String(value)
-  try {
-    return JSON.stringify(value, (_key, each: unknown) =>
-      each instanceof Set || each instanceof Map ? [...each] : each,
-    )
-  } catch {
-    return String(value) // the value is circular, or contains a bigint
-  }
 }

@@ -23,6 +23,7 @@ const EVENTS_SHOWN_MAX = 10
 /** Longer than the usual timeouts. A check has time for three of these. */
 const STALL_MS = 125_000
 const STALL_EVENTS_MAX = 2_500
+const HOUR_MS = 3_600_000
 
 export class Probe {
   readonly lab: Lab
@@ -151,6 +152,12 @@ export class Probe {
   /** Waits in simulated time. With 0, all pending microtasks run. */
   sleep(durationMs: number): Promise<void> {
     return new Promise((resolve) => this.life.host.schedule(durationMs, resolve))
+  }
+
+  /** Waits, and then sets the system clock an hour ahead. Timers and `performance.now()` are unaffected. */
+  async jumpClockAfter(delayMs: number): Promise<void> {
+    await this.sleep(delayMs)
+    this.lab.world.jump(this.life.host.name, HOUR_MS)
   }
 
   /** Waits for two minutes, to expose a timeout. It ends early if the code polls, because each event costs real time. */

@@ -1,5 +1,6 @@
 /** The direct check of `shutdown.ts`: connections in every state, and clients that leave or stay. */
 import type * as Stopping from '#minikv/shutdown'
+import { USE_MONOTONIC_CLOCK, WRONG_CLOCK } from '#minikv-checks/contracts/clock-mistake'
 import { type Contract, contractsOf, type Demand, type Demands } from '#minikv-checks/contracts/contract'
 import { fieldsOf } from '#minikv-checks/contracts/fields.node'
 import { product, range, sequences } from '#minikv-checks/contracts/inputs'
@@ -12,6 +13,7 @@ const NAME = 'Shutdown.stop'
 const DEADLINE_MS = { least: 4_500, most: 5_500 } as const
 /** What counts as at once, after the last connection has closed. */
 const DELAY_MS_MAX = 300
+const JUMP_AT_MS = 1_000
 const STATES = ['idle', 'busy', 'idle again after a command'] as const
 
 type State = (typeof STATES)[number] | 'closed'
@@ -276,11 +278,41 @@ async function checkDeadline(context: Context): Promise<void> {
   })
 }
 
+/** Comes last, so that only the choice of the clock can fail it. */
+async function checkClockJump(context: Context): Promise<void> {
+  const { probe, givesUp } = context
+  probe.begin(
+    NAME,
+    `stop is called while a connection is busy; ${JUMP_AT_MS} ms later, the system clock is set an hour ahead`,
+  )
+  await withServer(context, ['busy'], async (connections, stop) => {
+    const soon = probe.sleep(DEADLINE_MS.least)
+    const [stopping] = await Promise.all([stop(), probe.jumpClockAfter(JUMP_AT_MS)])
+    await soon
+    givesUp(
+      stopping.state === 'pending',
+      `still wait for 5 s, so it must ${USE_MONOTONIC_CLOCK}`,
+      'that was within 4.5 s',
+      WRONG_CLOCK,
+    )
+    for (const { client } of connections) client.end()
+    await expectEnd(context, connections, stopping)
+  })
+}
+
 /** The check of `Shutdown`. */
 export const SHUTDOWN_CONTRACT: Contract = contractsOf<typeof Stopping>('shutdown.ts')(
   '6c',
   async (probe, module, demands) => {
-    for (const check of [checkNewInstance, checkDraining, checkLeaving, checkRemaining, checkDeadline, checkLateStop])
+    for (const check of [
+      checkNewInstance,
+      checkDraining,
+      checkLeaving,
+      checkRemaining,
+      checkDeadline,
+      checkLateStop,
+      checkClockJump,
+    ])
       await check({ ...demands, probe, module })
   },
 )

@@ -97,7 +97,7 @@ export const RESILIENCE_TASKS = [
       {
         name: 'oneDeadline',
         fault: 'The request did not end at its deadline with the right errors.',
-        text: 'All attempts share one deadline, `DEADLINE_MS` after the call. Each command then gets `NOTDONE` if the request can never take effect, and otherwise `UNCERTAIN`.',
+        text: 'All attempts share one deadline, `DEADLINE_MS` after the call, even if the system clock jumps. Each command then gets `NOTDONE` if the request can never take effect, and otherwise `UNCERTAIN`.',
         reason:
           "A client relies on a true answer at the deadline: after a false NOTDONE it retries and the write applies twice, and after a needless UNCERTAIN it can't retry at all.",
         lesson: '#notdone-after-retries',

@@ -227,7 +227,7 @@ export const SOCKET_TASKS = [
       {
         name: 'givesUp',
         fault: 'The shutdown did not end at its deadline.',
-        text: 'If a connection is still open 5 s (`DRAIN_TIMEOUT_MS`) after the call, `stop` resolves anyway.',
+        text: 'If a connection is still open 5 s (`DRAIN_TIMEOUT_MS`) after the call, `stop` resolves anyway. A jump of the system clock does not move that deadline.',
         reason: 'One client that never reads its reply must not keep the node from stopping.',
       },
       {

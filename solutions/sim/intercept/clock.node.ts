@@ -13,10 +13,7 @@ export function patchClock(patches: Patches, realms: readonly Realm[]): void {
   patches.inHosts(performance, 'now', ({ nowMs }) => nowMs)
   const { timeOrigin } = performance
   patches.accessor(performance, 'timeOrigin', {
-    get: () => {
-      const host = currentProcess.getStore()
-      return host === undefined ? timeOrigin : host.wallMs - Math.floor(host.nowMs)
-    },
+    get: () => currentProcess.getStore()?.originMs ?? timeOrigin,
   })
   // Node keeps its own timeout signals in memory until they fire, and those of a crashed process never do.
   patches.inHosts<[delayMs: number]>(AbortSignal, 'timeout', (host, [delayMs], _, real) => {

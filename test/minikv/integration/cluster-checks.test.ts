@@ -44,6 +44,15 @@ const MISTAKES = [
     'commitIndex, log.lastIndex)',
   ],
   [
+    '5b',
+    'counts an answer of an earlier term',
+    /elected again/,
+    2,
+    'raft.ts',
+    STALE,
+    `${STALE} && message.type !== 'appendReply'`,
+  ],
+  [
     '5c',
     'votes before it syncs',
     /vote twice/,
@@ -83,7 +92,6 @@ gateRuns('5c', '6b').for(MISTAKES)(
   },
 )
 
-// Our leader has one append in flight, so too few late answers exist in this check for a client to see the damage.
 test('step 5b fails a node that counts an answer of an earlier term, by its published state', {
   tags: 'exhaustive',
 }, async () => {

@@ -22,6 +22,11 @@ const given = [...programAfter(root, '7e')].filter(([name]) =>
   /^(?:directory|format|hang-up|reply|request)\.ts$/.test(name),
 )
 
+/** Ends `stop` in a way that reads the time, which our solution doesn't. */
+const POLLING_STOP = `let isClosed = false
+  void closed.then(() => { isClosed = true })
+  for (const endMs = performance.now() + DRAIN_TIMEOUT_MS; !isClosed && performance.now() < endMs; ) await sleep(50)`
+
 function ours(step: string, file: string): string {
   return programAfter(root, step).get(file) ?? expect.unreachable()
 }
@@ -104,6 +109,25 @@ describe('state that calls or instances share', { timeout: 120_000 }, () => {
   ] as const)('passes at %s, where the program has only one', async ([checkpoint, file, find, name]) => {
     const text = planted(file, [find, name]).replaceAll(find, name)
     expect(await checkAlone(checkpoint, file, `let ${name};\n${text}`)).toBeUndefined()
+  })
+})
+
+describe('when the system clock jumps', { timeout: 120_000 }, () => {
+  const withClock = (file: string, clock: string) =>
+    ours('7e', file)
+      .replace('await Promise.race([closed, sleep(DRAIN_TIMEOUT_MS)])', POLLING_STOP)
+      .replaceAll('performance.now()', clock)
+
+  test.for([
+    ['6b', 'retry.ts', 'oneDeadline'],
+    ['6c', 'shutdown.ts', 'givesUp'],
+    ['7c.2', 'retry.ts', 'oneDeadline'],
+  ] as const)('task %s accepts only a monotonic clock', async ([step, file, clause]) => {
+    const { violation } = (await checkAlone(step, file, withClock(file, 'Date.now()'))) ?? {}
+    expect(violation).toMatchObject({ clause, expected: expect.stringContaining('not with Date.now()') })
+    expect(
+      await checkAlone(step, file, withClock(file, '(performance.timeOrigin + performance.now())')),
+    ).toBeUndefined()
   })
 })
 

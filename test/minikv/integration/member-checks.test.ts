@@ -84,6 +84,14 @@ const MISTAKES: readonly Mistake[] = [
     promise: 'when a change is overwritten, the earlier members return',
   },
   {
+    mistake: 'saves its own uncommitted removal in a snapshot',
+    step: '7d.7',
+    names: /leader of two/,
+    seed: 1,
+    edits: [['state-machine.ts', 'membershipAt(index)', 'membership']],
+    promise: 'a majority has a leader within 5 s',
+  },
+  {
     mistake: 'changes the members before its first commit as leader',
     step: '7d.4',
     names: /own term/,

@@ -37,6 +37,7 @@ async function realVerdict(answer: Answer): Promise<{ clause?: string; story?: s
   const host = { schedule: (delayMs: number, run: () => void) => setTimeout(run, delayMs) }
   const probe = new Probe(Object({ world: { recording: [] } }), Object({ host }), answer.checkpoint)
   probe.stall = () => probe.sleep(SETTLE_MS) // only the simulator has minutes to spare
+  probe.jumpClockAfter = probe.sleep // or a clock to set
   let clause: string | undefined
   const demandOf =
     (name: string): Demand =>

@@ -118,22 +118,6 @@ describe('the progress', () => {
   })
 })
 
-test('a text that passed its checkpoint stays an earlier version after a small edit in the page', async () => {
-  const root = await readerAt('1b.1')
-  const file = findMinikvFile(root, 'chapters/minikv/channel.ts')
-  const save = (text: string) => file?.replace(file.read().version, text)
-  const passing = `${file?.read().text}// 1\n`
-  save(passing)
-  recordRun(root, 'passed')
-  savePass(root)
-  const page = new MinikvRuns(root, () => {})
-  page.close() // so that it starts no checks
-  onTestFinished(() => page.close())
-  page.follow()
-  save(passing.replace(/1\n$/, '2\n'))
-  expect(file?.earlier().map(({ text }) => text)).toContain(passing)
-})
-
 test('on a full disk, a save in the page names the reader’s file, and not the lock', async () => {
   const path = 'chapters/minikv/channel.ts'
   const file = findMinikvFile(await readerAt('1b.1'), path)

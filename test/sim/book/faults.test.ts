@@ -43,11 +43,11 @@ describe('a scripted fault', { timeout: 60_000 }, () => {
 
   test('skews the wall clock, but not the monotonic clock', async () => {
     const moved = await inClient((sim) => {
-      const [wallMs, monotonicMs] = [Date.now(), performance.now()]
+      const [wallMs, monotonicMs, originMs] = [Date.now(), performance.now(), performance.timeOrigin]
       sim.skew('ada', -5_000)
-      return [Date.now() - wallMs, performance.now() - monotonicMs]
+      return [Date.now() - wallMs, performance.now() - monotonicMs, performance.timeOrigin - originMs]
     })
-    expect(moved).toEqual([-5_000, 0])
+    expect(moved).toEqual([-5_000, 0, 0])
   })
 
   test("leaves a paused process's connections open for as long as the pause lasts", async () => {
