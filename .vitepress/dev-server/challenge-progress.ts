@@ -1,14 +1,12 @@
 /** Records in `.progress.json` the verdicts on a challenge's levels, which run in the page under `npm start` too. */
 import type { IncomingMessage } from 'node:http'
 import type { Connect, Plugin } from 'vite'
-import { type LevelVerdict, withVerdicts } from '../../chapters/commands/progress/level-progress.ts'
+import type { LevelVerdict } from '../../chapters/commands/progress/level-progress.ts'
 import { recordChallenge } from '../../chapters/commands/progress/record-challenge.ts'
-import { starterOf } from '../../chapters/commands/reader-files/starters.ts'
 import { type ChallengeSummary, summarizeChallenges } from '../challenges.ts'
 import { progressAddress, type RecordedRun } from './file-address.ts'
 import { textOf } from './files.ts'
 import { isSameOrigin, privateHeaders, refusalOf } from './loopback.ts'
-import { keepPassed } from './passed-versions.ts'
 
 /** Returns the Vite plugin. */
 export function challengeProgress(root: string): Plugin {
@@ -45,12 +43,7 @@ async function handle(
   const warnings: string[] = []
   const levelCount = challenge.levels.length
   recordChallenge(root, { ...run, name: challenge.name, levelCount }, (warning) => warnings.push(warning))
-  if (passesAllLevels(run.verdicts, levelCount)) keepPassed(root, starterOf(challenge.name).mine, run.text)
   return [200, warnings.join('\n')]
-}
-
-function passesAllLevels(verdicts: readonly LevelVerdict[], levelCount: number): boolean {
-  return withVerdicts(undefined, '', levelCount, verdicts).state === 'passed'
 }
 
 function parseRun(body: string): RecordedRun | undefined {

@@ -45,7 +45,7 @@ export class LiveChecks {
     this.#running ??= this.#runWaiting()
   }
 
-  /** Runs the checks of exercises that were edited while the server was down. A save does not wait for all of them. */
+  /** Runs the checks of exercises that may not be the reader's present work. A save does not wait for all of them. */
   recheck(exercises: readonly Exercise[], latest: Exercise | undefined): void {
     if (exercises.length === 0) return
     for (const exercise of exercises) this.#unchecked.set(exercise, exercise === latest)
@@ -78,7 +78,7 @@ export class LiveChecks {
   #finished(exercise: Exercise, report: CheckReport, options: StoreOptions): void {
     const warnings: string[] = []
     this.#dependencies.recordProgress(report, (warning) => warnings.push(warning), options)
-    const again = this.#waiting.has(exercise)
+    const again = this.#waiting.has(exercise) || this.#unchecked.has(exercise)
     const running = this.#state.running.filter((number) => again || number !== exercise.number)
     const { warning: _old, ...state } = this.#withProgress(this.#state)
     this.#state = { ...state, reports: { ...state.reports, [exercise.number]: report }, running }

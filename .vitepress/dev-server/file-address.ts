@@ -1,5 +1,7 @@
 /** The HTTP API with which a page reads and writes the reader's files under `npm start`. Client and server share it. */
+
 import type { LevelVerdict } from '../../chapters/commands/progress/level-progress.ts'
+import type { EarlierVersion } from '../../chapters/commands/reader-files/version-history.ts'
 
 /**
  * The URL prefix, followed by a path such as `chapters/01-message-passing/channel.ts`. `GET` reads the file. `PUT`
@@ -23,12 +25,6 @@ export interface FileState {
   readonly problem?: string
   /** Set after a save that succeeded but could not be recorded in the version history. */
   readonly warning?: string
-}
-
-export interface EarlierVersion {
-  readonly text: string
-  /** When the version was stored, in milliseconds since 1970. Some backups in browser storage have no time. */
-  readonly keptMs?: number
 }
 
 export interface VersionsState {

@@ -19,11 +19,16 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, join, sep } from 'node:path'
-import { encodingError, invalidUtf8Warning } from '#minikv-checks/harness/source-encoding'
+import { encodingError, invalidUtf8Warning } from '#serialization/bytes/source-encoding'
 import { matchFileFormat, withLineFeeds } from '../../chapters/commands/files/text-file.ts'
 import { backupFor } from '../../chapters/commands/reader-files/backup.ts'
-import { type EarlierVersion, type FileState, TEXT_BYTES_MAX } from './file-address.ts'
-import { type PendingVersions, VERSIONS_FOLDER, VersionFolder } from './version-folder.ts'
+import {
+  type PendingVersions,
+  VERSIONS_FOLDER,
+  VersionFolder,
+} from '../../chapters/commands/reader-files/version-folder.ts'
+import type { EarlierVersion } from '../../chapters/commands/reader-files/version-history.ts'
+import { type FileState, TEXT_BYTES_MAX } from './file-address.ts'
 
 /** A file operation was rejected. The message tells the reader why, and what to do. */
 export class FileRefused extends Error {

@@ -14,7 +14,8 @@ import { defaultExclude, type Plugin, type UserWorkspaceConfig, type ViteUserCon
 import { seedOf } from '../../chapters/commands/command-line.ts'
 import { readBook } from '../../chapters/commands/contents/exercises.ts'
 import type {} from '../../chapters/commands/exercise-runner/check-meta.ts' // declares the values that a check can inject
-import { entryPoints, onReadersFiles, viteTransformOptions } from '../../chapters/commands/exercise-runner/settings.ts'
+import { entryPoints } from '../../chapters/commands/exercise-runner/entry-points.ts'
+import { onReadersFiles, viteTransformOptions } from '../../chapters/commands/exercise-runner/settings.ts'
 import { root } from '../../chapters/commands/files/root.ts'
 import { selfCheckConfig } from '../../chapters/commands/self-check/config.ts'
 import { selectWork } from '../../chapters/commands/self-check/selection.ts'

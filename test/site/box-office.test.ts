@@ -1,4 +1,4 @@
-import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
+import type { Browser, BrowserContextOptions, Page, Route } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import {
   BOX_OFFICE,
@@ -8,7 +8,7 @@ import {
 import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
 import { launchBrowser, watchedPage } from './browser.ts'
-import { slowDoubleClick } from './double-click.ts'
+import { clickInQuickSuccession, slowDoubleClick } from './double-click.ts'
 
 const PATIENCE = { timeout: 60_000 }
 
@@ -78,6 +78,26 @@ describe('the seat map', { timeout: 180_000 }, () => {
     await expectText(page, 'refusal', /^$/)
     await press(page, 'New evening') // the next test counts the kills
     await expectText(page, 'kills', /^$/)
+  })
+
+  test('orders every seat that is clicked, four at a time, and keeps a refusal beside later successes', async () => {
+    const [ada, ben] = [await open(), await open()]
+    await press(ben, 'Row D, seat 1,')
+    await expectText(ben, 'reply', 'Seat D1 is yours.')
+    const held: Route[] = []
+    await ada.route('**/orders', (route) => void held.push(route))
+    const seat = (number: number) => ada.getByRole('button', { name: `Row D, seat ${number},` })
+    for (const number of [1, 3, 5]) await clickInQuickSuccession(seat(number), seat(number + 1))
+    expect.soft(await ada.getByRole('button', { name: 'ordered by you' }).count()).toBe(6)
+    await ada.waitForResponse('**/status')
+    expect(held).toHaveLength(4)
+
+    await ada.route('**/orders', (route) => route.continue())
+    await held.shift()?.continue()
+    await expectText(ada, 'reply', 'Seat D1 is taken.')
+    for (const route of held) await route.continue()
+    await expect.poll(() => ada.locator('.seat[data-state=mine]').count(), PATIENCE).toBe(5)
+    expect(await ada.locator('#reply').innerText()).toMatch(/Seat D1 is taken\..*Seat D\d is yours\./s)
   })
 
   test('says when it is out of date, and its tally agrees after a crowd has met kills and a slow bank', {

@@ -10,7 +10,7 @@ import { gateRuns } from '../harness/exhaustive.ts'
 import { notOnWindows } from '../harness/windows.ts'
 import { violations } from './axe.ts'
 import { peers, startNodes } from './dashboard-nodes.ts'
-import { slowDoubleClick } from './double-click.ts'
+import { clickInQuickSuccession, slowDoubleClick } from './double-click.ts'
 import { inBrowser } from './in-browser.ts'
 
 const dashboard = inBrowser(() => startNodes(['a', 'c'], new Map(peers)))
@@ -86,6 +86,14 @@ test('a double click is one action, although its first click changes the button'
   expect(requests.filter((url) => url.endsWith('/playground'))).toHaveLength(1)
   await reconnect.click()
   await reconnect.waitFor({ state: 'detached' })
+})
+
+test('quick taps on two different buttons both count', async () => {
+  const { page } = await dashboard.open()
+  await page.goto(dashboard.site.address)
+  const node = (id: string) => page.getByRole('button', { name: `Node ${id},` })
+  await clickInQuickSuccession(node('b'), node('c'))
+  expect(await node('c').getAttribute('aria-pressed')).toBe('true')
 })
 
 test('an unresponsive node is marked as such, and can’t be made the leader', { tags: 'exhaustive' }, async () => {

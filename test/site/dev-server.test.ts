@@ -100,6 +100,10 @@ test('when the server does not answer, the search, an example and Next name npm 
   await page.locator('a[rel=next]').click()
   await page.locator('.not-found', advice).waitFor()
   expect(await page.locator('main').textContent()).not.toContain('typo')
+  await page.unrouteAll()
+  await visit(page, `${local.site.address}/01-message-passing/`)
+  await page.context().route('**/example.worker.ts*', (route) => route.abort('connectionrefused'))
+  expect((await run(await openExample(page, 'oversold-1'))).status, 'after Run').toContain(advice.hasText)
   complaints.length = 0 // the refused requests
 }, 180_000)
 

@@ -6,6 +6,7 @@ import { spoken } from './announcements.ts'
 import { violations } from './axe.ts'
 import { settle, WITHOUT_OPTIMIZER } from './browser.ts'
 import { builtSite } from './built-sites.ts'
+import { codeOf, openExample } from './example-reader.ts'
 import { inBrowser } from './in-browser.ts'
 import { expectPlaceKept, LONG_PAGES } from './keeps-place.ts'
 
@@ -182,9 +183,6 @@ test('after a link to the anchor that the address already has, a reload stays at
 
 test('the place stays while the layout above it changes, until something else scrolls the page', async () => {
   const { page } = await book.open()
-  await page.addInitScript(() =>
-    addEventListener('load', () => document.body.style.setProperty('overflow-anchor', 'none')),
-  )
   const grow = async (px: number) => {
     await page.locator('h1').evaluate((title, padding) => title.style.setProperty('padding-top', `${padding}px`), px)
     await frames(page)
@@ -193,6 +191,7 @@ test('the place stays while the layout above it changes, until something else sc
   await scrollTo(page, '#step-5a-6')
   await reload(page)
   await page.waitForLoadState('networkidle')
+  await page.addStyleTag({ content: '* { overflow-anchor: none }' }) // as in Safari 17
   const top = await topOf(page, '#step-5a-6')
   await grow(300)
   expect(await topOf(page, '#step-5a-6')).toBeCloseTo(top, -1)
@@ -202,6 +201,22 @@ test('the place stays while the layout above it changes, until something else sc
   const scrolled = await scrolledPx(page)
   await grow(350)
   expect(await scrolledPx(page)).toBe(scrolled)
+})
+
+test('a reload keeps the place while an edited example reopens, and its scene moves below the editor', async () => {
+  const { page } = await book.open({ viewport: { width: 390, height: 800 } })
+  await settle(page, `${book.site.address}/01-message-passing/`)
+  const example = await openExample(page, 'oversold-1')
+  const scene = example.locator('figure').first()
+  const below = '[data-example="oversold-1"] ~ p >> nth=0'
+  await codeOf(example).press('Enter')
+  await scene.evaluate((figure) => scrollBy(0, figure.getBoundingClientRect().top + 350))
+  await frames(page)
+  const top = await topOf(page, below)
+  await reload(page)
+  await scene.waitFor()
+  await page.waitForLoadState('networkidle')
+  expect(await topOf(page, below)).toBeCloseTo(top, -1)
 })
 
 gateRuns().each([

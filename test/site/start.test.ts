@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { settle } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { contrastOf, GRAPHIC_CONTRAST_MIN } from './contrast.ts'
-import { slowDoubleClick } from './double-click.ts'
+import { clickInQuickSuccession, slowDoubleClick } from './double-click.ts'
 import { openExample } from './example-reader.ts'
 import { announcements } from './figure-access.ts'
 import { inBrowser } from './in-browser.ts'
@@ -150,6 +150,36 @@ test('two quick clicks take two steps of a figure, although the first changes th
   const button = (name: string) => page.getByRole('button', { name })
   await slowDoubleClick(button('Cut the cable'), () => button('Let both ask for seat 12').waitFor())
   await page.locator('.office-main', { hasText: 'Start over' }).waitFor()
+})
+
+test('a double click on the last step does not start over', async () => {
+  const { page } = await book.open({ reducedMotion: 'reduce' })
+  await settle(page, `${book.site.address}/start.html`)
+  const main = page.locator('.office-main').first()
+  await page.getByRole('button', { name: 'Cut the cable' }).click()
+  await slowDoubleClick(main, () => main.getByText('Start over').waitFor())
+  expect(await main.innerText()).toBe('Start over')
+})
+
+test.each([390, 1280])('every quick click on the attack’s buttons counts, at %i pixels', async (width) => {
+  const { page } = await book.open({ reducedMotion: 'reduce', viewport: { width, height: 900 } })
+  await settle(page, `${book.site.address}/start.html`)
+  await page.getByText('Now change sides').evaluate((paragraph) => paragraph.scrollIntoView())
+  const button = (name: string) => page.getByRole('button', { name })
+  await clickInQuickSuccession(button('Cut off a'), button('Cut off b'))
+  expect.soft(await page.locator('.office-cut [aria-pressed=true]').allInnerTexts()).toEqual(['a', 'b'])
+  await slowDoubleClick(button('Both ask for seat 12').last(), () => button('Both ask for seat 13').waitFor())
+  expect.soft(await button('Both ask for seat 14').count()).toBe(1)
+
+  await button('Remove a server').click()
+  await button('Remove a server').click()
+  await expect.poll(() => page.locator('.office-cut [aria-pressed]').count()).toBe(3)
+  const before = await button('Add a server').boundingBox()
+  for (const servers of [4, 5, 6, 7]) {
+    await button('Add a server').click()
+    await expect.poll(() => page.locator('.office-cut [aria-pressed]').count()).toBe(servers)
+    expect(await button('Add a server').boundingBox(), `the button with ${servers} servers`).toEqual(before)
+  }
 })
 
 test.each(['light', 'dark'] as const)('the cables have enough contrast in the %s theme', async (colorScheme) => {

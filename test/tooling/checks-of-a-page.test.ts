@@ -30,7 +30,10 @@ async function open(text: string, saveState: SaveState = { kind: 'saved' }): Pro
   const ending = new Promise<void>((resolve) => {
     ended = resolve
   })
-  const files = { keepPassed: async (_path: string, passed: string) => void kept.push(passed) }
+  const files = {
+    keepPass: async (_path: string, passed: string) => void kept.push(`${passed} now`),
+    keepEarlierPass: async (_path: string, passed: string) => void kept.push(`${passed} earlier`),
+  }
   const settled = pageChecks(live, files, '1.1', [stub], async (exercise, texts) => {
     checked.push(texts.get(path) ?? '')
     const state = texts.get(path) === 'right' ? 'passed' : 'failed'
@@ -52,13 +55,13 @@ test.each(['right', 'wrong'])('a text that is %s is not checked again at the nex
   expect(checked).toEqual([text])
 })
 
-test('only a text that passes is kept as an earlier version, even if its pass is from an earlier visit', async () => {
+test('only a text that passes is kept as an earlier version, and a later visit does not count as a new pass', async () => {
   await open('wrong')
   await open('wrong')
   await open('right')
-  expect(kept.splice(0)).toEqual(['right'])
+  expect(kept.splice(0)).toEqual(['right now'])
   await open('right')
-  expect(kept).toEqual(['right'])
+  expect(kept).toEqual(['right earlier'])
 })
 
 test('an untouched stub is not checked', async () => {

@@ -276,3 +276,27 @@ describe('two writers', () => {
     expect(draft).toMatchObject({ text: 'mine', saveState: { kind: 'conflict', theirs: 'theirs' } })
   })
 })
+
+describe('a request that is repeated before it has ended, as by a double click', () => {
+  test('replaces the text with one backup', async () => {
+    const files = new MemoryFiles()
+    const { draft } = await open(files)
+    await Promise.all([draft.replace('earlier'), draft.replace('earlier')])
+    expect(files.kept).toEqual(['stub'])
+    expect((await files.read()).text).toBe('earlier')
+  })
+
+  test.each([
+    ['mine', 'theirs'],
+    ['theirs', 'mine'],
+  ] as const)('resolves a conflict in favour of %s with one backup', async (chosen, other) => {
+    const files = new MemoryFiles()
+    const { draft } = await open(files)
+    draft.typed('mine')
+    files.write('theirs')
+    await draft.refresh()
+    await Promise.all([draft.choose(chosen), draft.choose(chosen)])
+    expect(files.kept).toEqual([other])
+    expect((await files.read()).text).toBe(chosen)
+  })
+})

@@ -4,6 +4,7 @@ import type { ChallengeSummary } from '../../challenges.ts'
 import { progressAddress, type RecordedRun } from '../../dev-server/file-address.ts'
 import { BrowserFiles } from '../editor/browser-files.ts'
 import { fingerprintOf } from '../editor/fingerprint.ts'
+import { recordOutcome } from '../editor/record-outcome.ts'
 import type { Live } from '../live.ts'
 
 /** Returns a warning, which is empty if the verdicts were recorded. An unedited starter has no record. */
@@ -18,9 +19,8 @@ export async function recordVerdicts(
       () => 'The dev server is not running, so this result was not saved. Run npm start again.',
     )
   }
-  const { [name]: before, ...others } = live.state.value.progress
-  const outcome = withVerdicts(before, fingerprintOf([text]), levels.length, verdicts)
-  live.note({ progress: isStarter ? others : { ...others, [name]: outcome } })
-  if (outcome.state === 'passed') await new BrowserFiles(import.meta.env.BASE_URL, () => '').keepPassed(path, text)
+  const outcome = withVerdicts(live.state.value.progress[name], fingerprintOf([text]), levels.length, verdicts)
+  const files = new BrowserFiles(import.meta.env.BASE_URL, () => '')
+  await recordOutcome(live, files, name, isStarter ? undefined : outcome, new Map([[path, text]]))
   return ''
 }

@@ -35,8 +35,7 @@ const sentence = computed(() => {
 async function perform(change: Promise<string | undefined>): Promise<void> {
   try {
     const kept = await change
-    note.value =
-      kept === undefined ? '' : `The other version was backed up as ${kept.slice(kept.lastIndexOf('/') + 1)}.`
+    if (kept !== undefined) note.value = `The other version was backed up as ${kept.slice(kept.lastIndexOf('/') + 1)}.`
   } catch (error) {
     note.value = asSentence(`Nothing was replaced: ${error instanceof Error ? error.message : error}`)
   }

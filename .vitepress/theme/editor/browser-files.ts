@@ -2,8 +2,16 @@
  * Stores the reader's files in IndexedDB, on a published site. A file that was never saved reads as its stub. Each save
  * is one transaction that compares versions, so two tabs cannot silently overwrite each other.
  */
+
+import {
+  type AutomaticVersion,
+  type EarlierVersion,
+  type HistoryUpdate,
+  planEarlierPass,
+  planHistoryUpdate,
+  planPass,
+} from '../../../chapters/commands/reader-files/version-history.ts'
 import type { FileState, ReaderFiles } from './files.ts'
-import { type AutomaticVersion, planHistoryUpdate, planPassedVersion } from './version-history.ts'
 
 export interface NamedText {
   /** Relative to the book's root: `'chapters/01-message-passing/channel.ts'`. */
@@ -18,7 +26,9 @@ interface Entry extends NamedText {
 }
 
 /** An earlier version of a file. */
-export type StoredVersion = Omit<Entry, 'version'>
+export type StoredVersion = NamedText & EarlierVersion
+
+type Plan = (stored: readonly AutomaticVersion[]) => HistoryUpdate
 
 /** The object store for the reader's files and their earlier versions, keyed by path. */
 const STORE = 'files'
@@ -52,7 +62,9 @@ export class BrowserFiles implements ReaderFiles {
         const version = reading.result?.version ?? 0
         if (this.#stateOf(path, reading.result).version !== seen) return
         store.put({ path, text, version: version + 1 } satisfies Entry)
-        recordVersions(store, path, [reading.result?.text ?? '', text])
+        // In the same transaction, so that both the text and its versions are stored, or neither is.
+        const texts = [reading.result?.text ?? '', text]
+        updateVersions(store, path + AUTOMATIC, (history) => planHistoryUpdate(history, texts, Date.now()))
       }
       return reading
     })
@@ -75,20 +87,22 @@ export class BrowserFiles implements ReaderFiles {
     return name
   }
 
-  /** Stores a text that passed its checks. It never rejects, because every save reports a failure of the storage. */
-  async keepPassed(path: string, text: string): Promise<void> {
-    await this.#perform('readwrite', (store) => {
-      const reading: IDBRequest<AutomaticVersion[]> = store.getAll(keysWithPrefix(path + PASSED))
-      reading.onsuccess = () => {
-        for (const version of planPassedVersion(reading.result, text, Date.now()))
-          store.put({ ...version, path: `${path}${PASSED}${version.keptMs}`, version: 1 } satisfies Entry)
-      }
-      return reading
-    }).catch(() => {})
+  /** Stores a text that has just passed its checks. */
+  keepPass(path: string, text: string): Promise<void> {
+    return this.#keepPassed(path, (passed) => planPass(passed, text, Date.now()))
   }
 
-  earlier(path: string): Promise<readonly StoredVersion[]> {
-    return this.#perform('readonly', (store) => store.getAll(keysWithPrefix(`${path}.mine-backup`)))
+  /** Stores a text whose pass was recorded earlier, unless it is stored already. */
+  async keepEarlierPass(path: string, text: string): Promise<void> {
+    const versions = await this.earlier(path).catch(() => [])
+    const savedMs = versions.findLast((version) => version.text === text)?.keptMs ?? Date.now()
+    await this.#keepPassed(path, (passed) => planEarlierPass(passed, text, savedMs))
+  }
+
+  async earlier(path: string): Promise<readonly StoredVersion[]> {
+    const keys = keysWithPrefix(`${path}.mine-backup`)
+    const entries: readonly Entry[] = await this.#perform('readonly', (store) => store.getAll(keys))
+    return entries.map((entry) => ({ ...entry, hasPassed: entry.path.startsWith(path + PASSED) }))
   }
 
   async forget(path: string, text: string): Promise<void> {
@@ -107,6 +121,11 @@ export class BrowserFiles implements ReaderFiles {
   async all(): Promise<readonly NamedText[]> {
     const entries: readonly NamedText[] = await this.#perform('readonly', (store) => store.getAll())
     return entries.filter(isNamedFile)
+  }
+
+  /** It never rejects, because every save reports a failure of the storage. */
+  async #keepPassed(path: string, plan: Plan): Promise<void> {
+    await this.#perform('readwrite', (store) => updateVersions(store, path + PASSED, plan)).catch(() => {})
   }
 
   #stateOf(path: string, entry: Entry | undefined): FileState {
@@ -129,16 +148,16 @@ export class BrowserFiles implements ReaderFiles {
   }
 }
 
-/** Updates the file's automatic versions in the transaction of the save, so that both are stored or neither is. */
-function recordVersions(store: IDBObjectStore, path: string, texts: readonly string[]): void {
-  const keyOf = ({ keptMs }: AutomaticVersion) => `${path}${AUTOMATIC}${keptMs}`
-  const reading: IDBRequest<AutomaticVersion[]> = store.getAll(keysWithPrefix(path + AUTOMATIC))
+/** Changes the versions whose keys have this prefix. */
+function updateVersions(store: IDBObjectStore, prefix: string, plan: Plan): IDBRequest<AutomaticVersion[]> {
+  const keyOf = ({ keptMs }: AutomaticVersion) => `${prefix}${keptMs}`
+  const reading: IDBRequest<AutomaticVersion[]> = store.getAll(keysWithPrefix(prefix))
   reading.onsuccess = () => {
-    const history = reading.result.toSorted((one, other) => one.keptMs - other.keptMs)
-    const { add, remove } = planHistoryUpdate(history, texts, Date.now())
+    const { add, remove } = plan(reading.result.toSorted((one, other) => one.keptMs - other.keptMs))
     for (const version of add) store.put({ ...version, path: keyOf(version), version: 1 } satisfies Entry)
     for (const version of remove) store.delete(keyOf(version))
   }
+  return reading
 }
 
 function isNamedFile({ path }: NamedText): boolean {

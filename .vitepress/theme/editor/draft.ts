@@ -47,6 +47,12 @@ export interface DraftOptions {
   whenQuiet(save: () => void): void
 }
 
+/** The text that is given up, and the editor's next text, unless that stays. */
+interface Exchange {
+  readonly backUp: string
+  readonly text?: string
+}
+
 export const MISSING = 'none'
 
 /** A version that no file has, so an unresolved conflict is shown again after a reload. */
@@ -154,25 +160,17 @@ export class Draft {
   }
 
   /** Resolves a conflict in favour of one side. Backs up the other text, and returns the backup's name. */
-  async choose(side: 'mine' | 'theirs'): Promise<string | undefined> {
-    const { saveState } = this
-    if (saveState.kind !== 'conflict') return undefined
-    const kept = await this.#options.files.keep(this.path, side === 'mine' ? saveState.theirs : this.#text)
-    if (side === 'theirs') this.#text = saveState.theirs
-    this.#source = 'reader'
-    this.#setState({ kind: 'typing' })
-    await this.save()
-    return kept
+  choose(side: 'mine' | 'theirs'): Promise<string | undefined> {
+    return this.#exchange(() => {
+      if (this.#saveState.kind !== 'conflict') return undefined
+      const [mine, { theirs }] = [this.#text, this.#saveState]
+      return side === 'mine' ? { backUp: theirs } : { backUp: mine, text: theirs }
+    })
   }
 
-  /** Replaces the text. Backs up the previous text, and returns the backup's name. */
-  async replace(text: string): Promise<string> {
-    const kept = await this.#options.files.keep(this.path, this.#text)
-    this.#text = text
-    this.#source = 'reader'
-    this.#setState({ kind: 'typing' })
-    await this.save()
-    return kept
+  /** Replaces the text, if it differs. Backs up the previous text, and returns the backup's name. */
+  replace(text: string): Promise<string | undefined> {
+    return this.#exchange(() => (text === this.#text ? undefined : { backUp: this.#text, text }))
   }
 
   /**
@@ -195,6 +193,23 @@ export class Draft {
     this.#stored = ''
     this.#setState({ kind: 'typing' })
     await this.save()
+  }
+
+  /** Waits for earlier operations before it calls `plan`, so that a repeated request finds nothing left to do. */
+  async #exchange(plan: () => Exchange | undefined): Promise<string | undefined> {
+    const exchanged = this.#queue.then(async () => {
+      const planned = plan()
+      if (planned === undefined) return undefined
+      const kept = await this.#options.files.keep(this.path, planned.backUp)
+      this.#text = planned.text ?? this.#text
+      this.#source = 'reader'
+      this.#setState({ kind: 'typing' })
+      return kept
+    })
+    this.#queue = Promise.allSettled([exchanged]).then(() => {}) // a failed backup is the caller's to report
+    const kept = await exchanged
+    await this.save()
+    return kept
   }
 
   async #save(): Promise<void> {

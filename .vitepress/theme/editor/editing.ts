@@ -5,7 +5,9 @@ import { foldKeymap, indentOnInput, indentService, indentUnit } from '@codemirro
 import { EditorState, type Extension } from '@codemirror/state'
 import { keymap } from '@codemirror/view'
 import { afterWholeStatement } from './indentation.ts'
-import { EXTERNAL_CHANGE } from './text-change.ts'
+
+/** The CodeMirror user event for a replacement that the reader did not type. */
+export const EXTERNAL_CHANGE = 'external'
 
 /** On Windows, Ctrl+Alt stands for AltGr, with which many keyboards type these characters. */
 const TYPED_WITH_ALT_GRAPH = /^(?:Ctrl|Mod)-Alt-[[\]\\]$/

@@ -1,5 +1,6 @@
 /** The storage interface for the reader's files: the disk under `npm start`, the browser on a published site. */
-import type { EarlierVersion, FileState } from '../../dev-server/file-address.ts'
+import type { EarlierVersion } from '../../../chapters/commands/reader-files/version-history.ts'
+import type { FileState } from '../../dev-server/file-address.ts'
 
 export type { EarlierVersion, FileState }
 

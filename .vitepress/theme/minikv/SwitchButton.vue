@@ -33,8 +33,8 @@ watch(
   },
 )
 
-async function press({ detail: clickCount }: MouseEvent): Promise<void> {
-  if (isBusy.value || clickCount > 1) return // a double click must not answer the question
+async function press(): Promise<void> {
+  if (isBusy.value) return
   phase.value = phase.value === 'idle' && state.value?.beginsAt === undefined ? 'asking' : 'switching'
   announce(text.value)
   if (phase.value === 'asking') return
@@ -42,15 +42,11 @@ async function press({ detail: clickCount }: MouseEvent): Promise<void> {
   onEnded(await minikv.change(command, target))
   phase.value = 'idle'
 }
-
-function cancel({ detail: clickCount }: MouseEvent): void {
-  if (clickCount <= 1) phase.value = 'idle' // this button may appear under the pointer during a double click
-}
 </script>
 
 <template>
   <span class="minikv-onward">
     <button type="button" class="minikv-button" :class="{ 'is-main': isMain || phase === 'asking' }" :aria-disabled="isBusy" @click="press">{{ text }}</button>
-    <button v-if="phase === 'asking'" type="button" class="minikv-button" @click="cancel">Cancel</button>
+    <button v-if="phase === 'asking'" type="button" class="minikv-button" @click="phase = 'idle'">Cancel</button>
   </span>
 </template>

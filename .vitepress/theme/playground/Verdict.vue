@@ -58,7 +58,7 @@ const hasSeenHarm = computed(() => props.flag !== undefined || (wrongReply.value
     </p>
     <p v-else-if="flag && next" class="playground-verdict is-broken">
       The run continues, and breaks the promise that {{ next.promise }}.
-      <button type="button" class="playground-time" @click="emit('go', next.atMs)">Go to {{ formatTime(next.atMs) }}</button>
+      <button type="button" class="playground-time" data-next-step @click="emit('go', next.atMs)">Go to {{ formatTime(next.atMs) }}</button>
     </p>
     <template v-else-if="isRerun && !first && !caveat">
       <p v-if="wrongReply" class="playground-verdict is-broken">Your saved code ran the same events again, and the run goes wrong: {{ wrongReply.text }}</p>

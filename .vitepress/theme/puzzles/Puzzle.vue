@@ -120,8 +120,8 @@ async function attackAgain(): Promise<void> {
       <button type="button" :aria-disabled="!hasMoves" @click="goBackTo(attempt.moves.length - 1)">Undo</button>
       <button type="button" :aria-disabled="!hasMoves" @click="goBackTo(0)">Start over</button>
       <template v-if="solution">
-        <button type="button" :aria-disabled="isOver" @click="isOver || askForHelp()">{{ hasSeenIdea ? 'Hint: next move' : 'Hint' }}</button>
-        <button type="button" @click="act(stepThroughSolution)">{{ isGuided && !isOver ? 'Solution: next move' : 'Show the solution' }}</button>
+        <button type="button" :aria-disabled="isOver" data-next-step @click="isOver || askForHelp()">{{ hasSeenIdea ? 'Hint: next move' : 'Hint' }}</button>
+        <button type="button" :data-next-step="!isOver || undefined" @click="act(stepThroughSolution)">{{ isGuided && !isOver ? 'Solution: next move' : 'Show the solution' }}</button>
       </template>
       <CopyLink :figure="entry.id" :text="formatAttempt(attempt)" />
     </div>

@@ -96,7 +96,7 @@ async function press(move: Move): Promise<void> {
             <li v-if="row.log.length === 0" class="is-none">no entries</li>
           </ol>
           <div class="figure-actions">
-            <button v-for="move in row.moves" :key="formatMove(move)" type="button" :data-move="formatMove(move)" :class="{ 'is-primary': move === hinted }" :aria-disabled="isFrozen" @click="press(move)">{{ labelOf(game, play.position, move) }}</button>
+            <button v-for="move in row.moves" :key="formatMove(move)" type="button" :data-move="formatMove(move)" :class="{ 'is-primary': move === hinted }" :aria-disabled="isFrozen" data-next-step @click="press(move)">{{ labelOf(game, play.position, move) }}</button>
             <span v-if="row.moves.length === 0" class="puzzle-note">In this puzzle, a {{ row.role }} only answers.</span>
           </div>
         </template>

@@ -1,7 +1,7 @@
 /** Checks an exercise's files for problems before any of their code runs. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { encodingError, invalidUtf8Warning } from '#minikv-checks/harness/source-encoding'
+import { encodingError, invalidUtf8Warning } from '#serialization/bytes/source-encoding'
 import type { Exercise } from '../contents/exercises.ts'
 
 /**

@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { AwakeTimer } from '#sim/awake-time.node'
 import type { Exercise } from '../contents/exercises.ts'
 import { isLinked } from '../files/root.ts'
-import { fingerprintsOf } from '../progress/progress.ts'
+import { fingerprintsOf, textsByPath } from '../progress/work-files.ts'
 import { crashedReport, emptyReport, endedReport, type SeenRun } from './aborted-run.ts'
 import { ConsoleOutput } from './console-output.ts'
 import {
@@ -101,9 +101,10 @@ export class CheckRunner {
     const startedMs = performance.now()
     const fileError = side.of === 'reader' ? findFileError(this.#root, exercise) : undefined
     const files = side.of === 'reader' ? exercise.modules.map(({ mine }) => mine) : []
-    const fingerprints = fingerprintsOf(this.#root, files) // before the run, because a file may be saved during it
-    if (fileError !== undefined) return { ...emptyReport(exercise, startedMs), ...fingerprints, problem: fileError }
-    const report = { ...(await new Run(request).on(this.#start(), () => this.#kill())), ...fingerprints }
+    // Read before the run, because a file may be saved during it.
+    const checked = { ...fingerprintsOf(this.#root, files), texts: textsByPath(this.#root, files) }
+    if (fileError !== undefined) return { ...emptyReport(exercise, startedMs), ...checked, problem: fileError }
+    const report = { ...(await new Run(request).on(this.#start(), () => this.#kill())), ...checked }
     const warning =
       side.of === 'reader' && report.state !== 'passed' ? findEncodingWarning(this.#root, exercise) : undefined
     if (warning === undefined) return report

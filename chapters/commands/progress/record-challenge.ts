@@ -2,6 +2,7 @@
 
 import { withLineFeeds } from '../files/text-file.ts'
 import { isPristine } from '../reader-files/fingerprint.ts'
+import { starterOf } from '../reader-files/starters.ts'
 import { type LevelVerdict, withVerdicts } from './level-progress.ts'
 import { fingerprintOf, forgetProgress, readProgress, storeOutcome } from './progress.ts'
 
@@ -21,5 +22,6 @@ export function recordChallenge(root: string, run: ChallengeRun, warn: (message:
   const text = withLineFeeds(run.text)
   if (isPristine(text)) return forgetProgress(root, run.name, warn)
   const before = readProgress(root, warn)[run.name]
-  storeOutcome(root, run.name, withVerdicts(before, fingerprintOf([text]), run.levelCount, run.verdicts), warn)
+  const outcome = withVerdicts(before, fingerprintOf([text]), run.levelCount, run.verdicts)
+  storeOutcome(root, run.name, outcome, warn, { texts: { [starterOf(run.name).mine]: text } })
 }

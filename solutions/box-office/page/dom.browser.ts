@@ -26,3 +26,18 @@ export function setText(element: HTMLElement, text: string | number, tone: Tone 
   if (element.textContent !== String(text)) element.textContent = String(text)
   element.dataset.tone = tone
 }
+
+/**
+ * Returns a listener that makes a double click one action. Its first click may turn Kill into Restart, or move another
+ * button under the pointer. A browser also reports quick taps on two neighbours as a double click, and those both count.
+ */
+export function doubleClickGuard(): (event: MouseEvent) => void {
+  const buttonOf = (target: EventTarget | null) => (target instanceof Element ? target.closest('button') : null)
+  let last: { readonly button: Element | null; readonly x: number; readonly y: number } = { button: null, x: 0, y: 0 }
+  return (event) => {
+    const button = buttonOf(event.target)
+    const isRepeat = button === last.button || button === buttonOf(document.elementFromPoint(last.x, last.y))
+    if (event.detail > 1 && button !== null && isRepeat) event.stopPropagation()
+    else last = { button, x: event.clientX, y: event.clientY }
+  }
+}

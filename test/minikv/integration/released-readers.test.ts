@@ -179,6 +179,8 @@ gateRuns().describe.each(WITH_NEW_FILES)('a reader of release %s', { timeout: 90
       const other = join(readers, 'other-core')
       for (const name of answers === 'other' ? readdirSync(other).filter((each) => each.endsWith('.ts.txt')) : [])
         edit(root, name.replace(/\.txt$/, ''), () => readFileSync(join(other, name), 'latin1'))
+      // Up to 0.18.0, the other retry.ts broke its page's rule on the monotonic clock.
+      edit(root, 'retry.ts', (text) => text.replaceAll('Date.now()', 'performance.now()'))
       expect(await failuresOf(root, { selects: ({ name }) => DIRECT_CHECKS.includes(name) })).toEqual([])
       await refresh(root)
       const selects: CheckOptions['selects'] = ({ name, step, checkpoint }) =>

@@ -5,8 +5,8 @@ import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { summarizeChallenges } from '../../../.vitepress/challenges.ts'
 import { progressMiddleware } from '../../../.vitepress/dev-server/challenge-progress.ts'
-import { VersionFolder } from '../../../.vitepress/dev-server/version-folder.ts'
 import { type Progress, readProgress } from '../../../chapters/commands/progress/progress.ts'
+import { VersionFolder } from '../../../chapters/commands/reader-files/version-folder.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 
 const run = JSON.stringify({ text: 'mine', verdicts: [1, 99].map((level) => ({ level, isPassed: true })) })
@@ -37,7 +37,9 @@ test('a text that passes all levels is kept as an earlier version', async () => 
   const verdicts = Array.from({ length: 20 }, (_, index) => ({ level: index + 1, isPassed: true }))
   await post('echo', run, undefined, root)
   await post('echo', JSON.stringify({ text: 'solved', verdicts }), undefined, root)
-  expect(new VersionFolder(root, 'chapters/challenges/echo.ts').list()).toMatchObject([{ text: 'solved' }])
+  expect(new VersionFolder(root, 'chapters/challenges/echo.ts').list()).toMatchObject([
+    { text: 'solved', hasPassed: true },
+  ])
 })
 
 test.each([

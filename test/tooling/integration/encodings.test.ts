@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
-import { encodingError, invalidUtf8Warning } from '#minikv-checks/harness/source-encoding'
+import { encodingError, invalidUtf8Warning } from '#serialization/bytes/source-encoding'
 import { findExercise, readBook } from '../../../chapters/commands/contents/exercises.ts'
 import { CheckRunner } from '../../../chapters/commands/exercise-runner/runner.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'

@@ -108,6 +108,16 @@ describe('live checks', () => {
     expect(live.state.running).toEqual([])
   })
 
+  test('an exercise that is rechecked during its run stays running until the second result', async () => {
+    const { live, end } = setUp()
+    live.recheck([first], undefined)
+    live.recheck([first], undefined)
+    await end('9.1')
+    expect(live.state.running).toEqual(['9.1'])
+    await end('9.1')
+    expect(live.state.running).toEqual([])
+  })
+
   test('progress that a terminal command wrote is published', () => {
     const { live, progress, published } = setUp()
     progress.saved = { '9.2': { state: 'failed', passed: 3, failed: 1 } }

@@ -105,12 +105,16 @@ const keys: readonly Key[] = [
     <div ref="place"><OfficePicture :view="view" live shows-calls @press="toggle" @part="part" /></div>
     <template #controls>
       <div class="figure-actions office-actions">
-        <button type="button" class="is-primary" :disabled="isOver" @click="order">Both ask for seat {{ seat }}</button>
+        <button type="button" class="is-primary" :disabled="isOver" data-next-step @click="order">Both ask for seat {{ seat }}</button>
         <button type="button" class="is-cause" :aria-disabled="isOver || !leader" @click="isolate">Cut off the leader</button>
         <button type="button" :aria-disabled="isOver || cutOff.length === 0" @click="repair">Repair the network</button>
         <button type="button" @click="restart()">Start over</button>
       </div>
       <div class="figure-actions office-actions office-cut">
+        <Count
+          title="servers" name="Number of servers" :value="spec.setup.servers" :min="SERVERS_MIN" :max="SERVERS_MAX"
+          less="Remove a server" more="Add a server" @change="restart"
+        />
         <div class="figure-count" role="group" aria-label="The servers that are cut off">
           <span>cut off</span>
           <button
@@ -118,10 +122,6 @@ const keys: readonly Key[] = [
             :aria-pressed="cutOff.includes(id)" :disabled="isOver" @click="changeSide(id)"
           >{{ id }}</button>
         </div>
-        <Count
-          title="servers" name="Number of servers" :value="spec.setup.servers" :min="SERVERS_MIN" :max="SERVERS_MAX"
-          less="Remove a server" more="Add a server" @change="restart"
-        />
       </div>
       <p class="figure-hint office-hint">Click a server to crash or restart it. Drag a line across the circle to cut the network.</p>
       <p class="office-verdict" :class="{ 'is-failed': view.soldTwice !== undefined }">{{ verdict }}</p>

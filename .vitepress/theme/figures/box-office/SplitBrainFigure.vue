@@ -38,7 +38,7 @@ const keys: readonly Key[] = [{ key: 'n', name: 'N', does: 'take the next step',
     <div ref="place"><OfficePicture :view="view" /></div>
     <template #controls>
       <div class="figure-actions office-actions">
-        <button type="button" class="office-main" :class="{ 'is-primary': done < labels.length }" @click="next">{{ labels[done] ?? 'Start over' }}</button>
+        <button type="button" class="office-main" :class="{ 'is-primary': done < labels.length }" :data-next-step="labels[done]" @click="next">{{ labels[done] ?? 'Start over' }}</button>
       </div>
     </template>
   </Stage>

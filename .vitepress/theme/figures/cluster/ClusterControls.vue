@@ -56,7 +56,7 @@ function onMistake(event: Event): void {
       <div class="cluster-actions">
         <button type="button" :disabled="over" :aria-label="`${isDown ? 'Restart' : 'Crash'} ${chosen}`" @click="emit('toggle')">{{ isDown ? 'Restart' : 'Crash' }}</button>
         <button type="button" :disabled="over || isDown" :aria-label="`Make ${chosen} time out`" @click="emit('campaign')">Time out</button>
-        <button type="button" :disabled="over || cutOff.length === 0" @click="emit('cut')">Cut off {{ cutOff.join('+') }}</button>
+        <button type="button" :disabled="over || cutOff.length === 0" data-next-step @click="emit('cut')">Cut off {{ cutOff.join('+') }}</button>
       </div>
     </div>
     <div role="group" aria-label="Cluster">

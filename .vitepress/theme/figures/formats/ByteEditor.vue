@@ -40,7 +40,7 @@ defineExpose({ focus: () => input.value?.select() })
     </div>
     <div class="formats-bits">
       <button
-        v-for="bit in BITS" :key="bit" type="button" :data-bit="bit" :disabled="!isEditable"
+        v-for="bit in BITS" :key="bit" type="button" :data-bit="bit" data-next-step :disabled="!isEditable"
         :aria-label="`Flip bit ${bit}, which is ${(byte >> bit) & 1}`" @click="emit('flip', bit)"
       >{{ (byte >> bit) & 1 }}</button>
     </div>

@@ -79,8 +79,8 @@ const keys: readonly Key[] = [
     <template #controls>
       <div class="figure-actions">
         <button type="button" class="is-cause" @click="toggleCut">{{ picture.isCut ? 'Heal' : 'Cut' }} the network</button>
-        <button type="button" :aria-disabled="!nextItem('Ben')" @click="add('Ben')">Ben adds {{ nextItem('Ben') }} on c</button>
-        <button type="button" :aria-disabled="!nextItem('Ada')" @click="add('Ada')">Ada adds {{ nextItem('Ada') }} on a</button>
+        <button type="button" :aria-disabled="!nextItem('Ben')" data-next-step @click="add('Ben')">Ben adds {{ nextItem('Ben') }} on c</button>
+        <button type="button" :aria-disabled="!nextItem('Ada')" data-next-step @click="add('Ada')">Ada adds {{ nextItem('Ada') }} on a</button>
         <button type="button" @click="startOver(null)">Start over</button>
       </div>
       <label class="partition-quorum"><input v-model="usesMajorities" type="checkbox" /> the store waits for two replicas (R = W = 2)</label>

@@ -120,13 +120,13 @@ const keys: readonly Key[] = [
     <template #controls>
       <template v-if="artifact === 'file'">
         <div class="figure-actions">
-          <button type="button" class="is-cause" :disabled="needsManualRepair" @click="deploy">Send {{ next }}</button>
+          <button type="button" class="is-cause" :disabled="needsManualRepair" data-next-step @click="deploy">Send {{ next }}</button>
           <button type="button" @click="startOver(artifact)">Start over</button>
         </div>
         <Options legend="Send each file" :options="DELIVERIES" :chosen="view.checksHealth ? 'staged' : 'at once'" @choose="setHealthChecks($event === 'staged')" />
       </template>
       <div v-else class="figure-actions">
-        <button type="button" @click="deploy">Deploy release {{ view.release + 1 }}</button>
+        <button type="button" data-next-step @click="deploy">Deploy release {{ view.release + 1 }}</button>
         <label><input v-model="isFaulty" type="checkbox" /> it has a bug</label>
         <label>
           <input type="checkbox" :checked="view.checksHealth" @change="setHealthChecks(!view.checksHealth)" />

@@ -78,7 +78,7 @@ const keys: readonly Key[] = [
             <span>{{ label }}</span> <b>{{ result }}</b>
           </li>
         </ol>
-        <button type="button" class="is-primary" :aria-disabled="attempt.state === 'committed'" @click="step(index)">
+        <button type="button" class="is-primary" :aria-disabled="attempt.state === 'committed'" data-next-step @click="step(index)">
           {{ attempt.state === 'aborted' ? 'Retry' : 'Step' }} {{ attempt.name }}
         </button>
       </div>

@@ -85,7 +85,7 @@ const keys: readonly Key[] = [
       </svg>
       <button
         v-for="{ name, state, count, style } in actors" :key="name" type="button" class="supervision-actor"
-        :class="`is-${state}`" :style="style" :disabled="state === 'stopped'" @click="fail(name)"
+        :class="`is-${state}`" :style="style" :disabled="state === 'stopped'" data-next-step @click="fail(name)"
       >
         <span>{{ name }}</span>
         <b>{{ state === 'running' ? count : state }}</b>

@@ -2,7 +2,7 @@
 
 import fs from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { encodingError } from '#minikv-checks/harness/source-encoding'
+import { encodingError } from '#serialization/bytes/source-encoding'
 import { readText } from '../../files/text-file.ts'
 import { readProgress, renameWhenFree } from '../../progress/progress.ts'
 import { isProgress, type Progress } from '../../progress/progress-record.ts'

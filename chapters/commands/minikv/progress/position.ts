@@ -2,10 +2,10 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { encodingError } from '#minikv-checks/harness/source-encoding'
 import type { CheckOptions } from '#minikv-checks/report'
 import type { Task } from '#minikv-checks/tasks/task'
 import { TASK_RELEASES, TASKS, type TaskRelease, tasksOf, tasksUpTo } from '#minikv-checks/tasks/tasks'
+import { encodingError } from '#serialization/bytes/source-encoding'
 import { withLineFeeds } from '../../files/text-file.ts'
 import { isPlumbing, keyOfTask } from '../core/ownership.ts'
 import { isOptional } from '../find-step.ts'

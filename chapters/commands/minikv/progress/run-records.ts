@@ -4,6 +4,7 @@ import type { ExerciseProgress, Progress } from '../../progress/progress-record.
 import { checkpointsOf, findStep, LAST_STEP, progressKeyOf, type Step, spanOf, unfinishedStep } from '../find-step.ts'
 import { CHECKPOINTS } from '../steps.ts'
 import { fingerprintOfCode } from './bare-code.ts'
+import { currentTasks, ownFiles } from './own-files.ts'
 import { fingerprintOfAnswer, NOT_RUN, UNCHECKED_PASS } from './records.ts'
 import type { ReaderState } from './state.ts'
 
@@ -34,6 +35,19 @@ export function recordsOfRun(state: ReaderState, run: Run): Progress {
   const hasPassed = !run.isPartial && passesOwnChecks(run, state.checkpoint)
   const ownPass = hasPassed ? fingerprintOfAnswer(state.checkpoint, state) : known.ownPass
   return { ...changed, [key]: { ...(changed[key] ?? known), ownPass } }
+}
+
+/**
+ * Returns the reader's files that have passed in this run, given the records that it changed. The run that earns the
+ * credit counts at once for the task's files, because an edit may cancel the checks of the earlier steps. Any other text
+ * must pass those too, or a regression could replace the version that worked.
+ */
+export function passedFiles(state: ReaderState, run: StepReport, changed: Progress): readonly string[] {
+  const key = progressKeyOf(state.checkpoint)
+  if (state.position === undefined || !passesOwnChecks(run, state.checkpoint)) return []
+  if (changed[key]?.state === 'passed') return ownFiles(state.position, state.sources)
+  const earnsCredit = state.records[key]?.ownPass === undefined && changed[key]?.ownPass !== undefined
+  return earnsCredit ? currentTasks(state.position).map(({ file }) => file) : []
 }
 
 /** Whether the report has checks of this checkpoint, and all of those have passed. */

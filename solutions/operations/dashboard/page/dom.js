@@ -27,6 +27,23 @@ export function onClick(button, listener) {
   button.addEventListener('click', () => button.ariaDisabled !== 'true' && listener())
 }
 
+/**
+ * Returns a listener that makes a double click one action. Its first click may turn Pause into Resume, or move another
+ * button under the pointer. A browser also reports quick taps on two neighbours as a double click, and those both count.
+ */
+export function doubleClickGuard() {
+  // A link's line and its button are one control.
+  const controlOf = (element) => element?.closest('[data-link]')?.dataset.link ?? element?.closest('button')
+  let last = { control: undefined, x: 0, y: 0 }
+  return (event) => {
+    if (event.detail === 0) return // from a key or a script
+    const control = controlOf(event.target)
+    const isRepeat = control === last.control || control === controlOf(document.elementFromPoint(last.x, last.y))
+    if (event.detail > 1 && control && isRepeat) event.stopPropagation()
+    else last = { control, x: event.clientX, y: event.clientY }
+  }
+}
+
 /** Enables or disables a button. It uses `aria-disabled`, so that a disabled button keeps the keyboard focus. */
 export function setEnabled(button, isEnabled) {
   button.ariaDisabled = String(!isEnabled)

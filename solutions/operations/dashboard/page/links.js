@@ -54,6 +54,7 @@ export class Links {
     const coordinates = { x1: `${from.x}%`, y1: `${from.y}%`, x2: `${to.x}%`, y2: `${to.y}%` }
     const line = svg('g', {}, ...['wire', 'target'].map((name) => svg('line', { class: name, ...coordinates })))
     const button = html('button', { type: 'button' })
+    for (const element of [line, button]) element.dataset.link = ends.join(' ')
     // With an even number of nodes, the lines between opposite nodes all cross in their middle.
     const isDiameter = positions.size > 2 && from.x + to.x === 100 && from.y + to.y === 100
     const share = isDiameter ? 0.37 : 0.5

@@ -4,7 +4,7 @@ import { drawChart } from './charts.js'
 import { clusterState } from './cluster-state.js'
 import { Connection, originOf } from './connection.js'
 import { Diagram } from './diagram.js'
-import { html, setContent } from './dom.js'
+import { doubleClickGuard, html, setContent } from './dom.js'
 import { LoadPanel } from './load-panel.js'
 import { showModules } from './modules.js'
 import { electionsIn, formatCount, formatDuration, formatShort, mergedEvents, roundAbove } from './numbers.js'
@@ -209,14 +209,7 @@ async function loadModules() {
   if (response.ok) showModules(byId('modules'), await response.json())
 }
 
-// A double click is one action. Its first click may put another button under the pointer, or turn Pause into Resume.
-addEventListener(
-  'click',
-  (event) => {
-    if (event.detail > 1 && event.target.closest('button, .lines')) event.stopPropagation()
-  },
-  { capture: true },
-)
+addEventListener('click', doubleClickGuard(), { capture: true })
 addEventListener('pagehide', () => loadPanel.save())
 // Every link leads to a node's dashboard, so pass the load's state along.
 for (const name of ['click', 'auxclick', 'contextmenu']) {

@@ -1,8 +1,5 @@
 /** Describes the difference between two texts as a single replacement. */
 
-/** The CodeMirror user event for a replacement that the reader did not type. */
-export const EXTERNAL_CHANGE = 'external'
-
 /** Replaces the range `from` to `to` of the old text with `insert`. */
 export interface TextChange {
   readonly from: number
