@@ -107,6 +107,21 @@ test('when the server does not answer, the search, an example and Next name npm 
   complaints.length = 0 // the refused requests
 }, 180_000)
 
+test('a challenge and a figure name npm start if their worker cannot be downloaded', async () => {
+  const { page, complaints } = await local.openWithoutTypes()
+  const advice = 'Check that npm start is still running'
+  await page.context().route('**/*.worker.ts*', (route) => route.abort('connectionrefused'))
+  await openChallenge(page, local.site.address, 'echo')
+  await paste(page, design('echo/direct'))
+  await problemIs(page, advice)
+  await page.goto(local.site.address + path)
+  await page.locator('.figure, .figure-place').evaluate((place) => place.scrollIntoView())
+  await page.locator('.figure').getByRole('alert').filter({ hasText: advice }).waitFor()
+  await page.close()
+  resetChallenge(local.site.root, starter)
+  complaints.length = 0 // the refused requests
+}, 180_000)
+
 test('Enter opens the first result when the search index arrives later', { tags: 'exhaustive' }, async () => {
   const { page } = await local.open()
   const held = new Promise<Route>((resolve) => void page.route('**/@search-index.json', resolve))

@@ -1,10 +1,10 @@
 /** Runs the levels of a challenge on the reader's code, and then the reference designs that the plots compare it with. */
 import type { LevelProgress } from '#challenges/harness/level'
 import type { Figures } from '#challenges/harness/settings'
-import { errorMessage } from '#message-passing/error-message'
 import type { LevelVerdict } from '../../../chapters/commands/progress/level-progress.ts'
 import type { ChallengeSummary } from '../../challenges.ts'
 import type { Texts } from '../checks/messages.ts'
+import { reasonOf } from '../download-advice.ts'
 import { fetchDesigns, type LevelRunner, openRunner } from './level-runner.ts'
 import type { LevelOutcome } from './messages.ts'
 
@@ -58,7 +58,7 @@ export async function runAttempt(
     return { outcomes }
   } catch (error) {
     signal.throwIfAborted()
-    return { outcomes, problem: errorMessage(error) }
+    return { outcomes, problem: reasonOf(error) }
   } finally {
     runner?.close()
   }

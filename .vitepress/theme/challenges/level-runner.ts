@@ -61,8 +61,12 @@ export class LevelRunner {
           else if (message.kind === 'outcome') resolve(message.outcome)
           else if (message.kind === 'problem') reject(new Error(message.text))
         }
-        this.#worker.onerror = ({ message = 'its script could not be downloaded' }) =>
-          reject(new Error(`the worker that runs the levels crashed: ${message}`))
+        this.#worker.onerror = ({ message }) =>
+          reject(
+            message === undefined
+              ? new TypeError('the worker that runs the levels could not be downloaded')
+              : new Error(`the worker that runs the levels crashed: ${message}`),
+          )
         this.#signal.addEventListener('abort', () => reject(this.#signal.reason), { signal: ended.signal })
         this.#worker.postMessage(level)
       })
