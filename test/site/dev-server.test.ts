@@ -20,6 +20,7 @@ import { longTrace } from './long-trace.ts'
 import { press } from './minikv-writer.ts'
 import { followExamples } from './redirect-examples.ts'
 import { serveSite } from './served-site.ts'
+import { expectAdviceWithoutServer, expectAdviceWithoutWorkers } from './stopped-server.ts'
 import { chooseFromMenu, openEditor, panelSays } from './typist.ts'
 
 const starter = starterOf('echo')
@@ -88,35 +89,13 @@ test('the search reports a failed download, retries when it reopens, and then ke
 
 test('when the server does not answer, the search, an example and Next name npm start', async () => {
   const { page, complaints } = await local.open()
-  await page.goto(`${local.site.address}/05-raft/`, { waitUntil: 'networkidle' })
-  await page.locator('a[rel=next]').waitFor()
-  await page.route('**/*', (route) => route.abort('connectionrefused'))
-  const advice = { hasText: 'Check that npm start is still running' }
-  await page.getByRole('button', { name: 'Search' }).click()
-  await page.locator('.search-none', advice).waitFor()
-  await page.keyboard.press('Escape')
-  await page.getByRole('button', { name: 'Edit and run' }).first().click()
-  await page.locator('.example', advice).waitFor()
-  await page.locator('a[rel=next]').click()
-  await page.locator('.not-found', advice).waitFor()
-  expect(await page.locator('main').textContent()).not.toContain('typo')
-  await page.unrouteAll()
-  await visit(page, `${local.site.address}/01-message-passing/`)
-  await page.context().route('**/example.worker.ts*', (route) => route.abort('connectionrefused'))
-  expect((await run(await openExample(page, 'oversold-1'))).status, 'after Run').toContain(advice.hasText)
+  await expectAdviceWithoutServer(page, local.site.address)
   complaints.length = 0 // the refused requests
 }, 180_000)
 
 test('a challenge and a figure name npm start if their worker cannot be downloaded', async () => {
   const { page, complaints } = await local.openWithoutTypes()
-  const advice = 'Check that npm start is still running'
-  await page.context().route('**/*.worker.ts*', (route) => route.abort('connectionrefused'))
-  await openChallenge(page, local.site.address, 'echo')
-  await paste(page, design('echo/direct'))
-  await problemIs(page, advice)
-  await page.goto(local.site.address + path)
-  await page.locator('.figure, .figure-place').evaluate((place) => place.scrollIntoView())
-  await page.locator('.figure').getByRole('alert').filter({ hasText: advice }).waitFor()
+  await expectAdviceWithoutWorkers(page, local.site.address)
   await page.close()
   resetChallenge(local.site.root, starter)
   complaints.length = 0 // the refused requests
