@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest'
 import type { Clock } from '#message-passing/clock'
 import { VirtualClock } from '#message-passing/virtual-clock'
-import { ALIVE, Recorder, type RunChunk } from '../../.vitepress/theme/figures/recorder.ts'
+import { ALIVE } from '../../.vitepress/theme/figures/heartbeat.ts'
+import { Recorder, type RunChunk } from '../../.vitepress/theme/figures/recorder.ts'
 
 /** Starts a run on a fake worker, which sends only the messages passed to `say`. Timers fire `lateMs` late. */
 function recording(lateMs = 0) {

@@ -1,5 +1,6 @@
 /** The worker side of recording a run. See `recorder` for the page side. */
-import { ALIVE, type RunChunk, type RunFailure, type RunRequest } from './recorder.ts'
+import { ALIVE } from './heartbeat.ts'
+import type { RunChunk, RunFailure, RunRequest } from './recorder.ts'
 
 /** Events are sent to the page in chunks of this much simulated time. */
 const CHUNK_MS = 5_000
