@@ -9,8 +9,7 @@ const STDERR_LENGTH_MAX = 2_000
 
 /** A line of the process's input. Each one cancels the checks in progress, and `cancel` does nothing else. */
 export type CheckerRequest =
-  | { readonly command: MinikvCommand; readonly step: string; readonly file: string | undefined }
-  | 'cancel'
+  { readonly command: MinikvCommand; readonly step: string; readonly file: string | undefined } | 'cancel'
 
 /** A line of its output. Each command has one `Outcome`, in order. `results` means that it has saved some. */
 export type CheckerMessage = Outcome | 'results'

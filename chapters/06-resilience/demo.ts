@@ -147,7 +147,7 @@ async function outage(context: DemoContext, openMs: number): Promise<void> {
       else counts.late += 1
     }
   }
-  for (let isClosedAgain = false; !isClosedAgain; ) {
+  for (let isClosedAgain = false; !isClosedAgain;) {
     if (passedMs() >= SCENE_MS_MAX)
       throw new SceneStuck(
         `it waited ${SCENE_MS_MAX / 1_000} seconds for the service to recover and the breaker to close`,

@@ -222,7 +222,7 @@ class Office {
 
   /** Advances the simulation and prints the partition assignment whenever it changes. */
   async play(ms: number, isOver: () => boolean = () => false): Promise<void> {
-    for (const endMs = this.world.nowMs + ms; this.world.nowMs < endMs && !isOver(); ) {
+    for (const endMs = this.world.nowMs + ms; this.world.nowMs < endMs && !isOver();) {
       await this.world.run(this.world.nowMs + STEP_MS)
       await sleep(this.#context.clock, STEP_MS)
       this.#printAssignment()

@@ -119,7 +119,7 @@ class Office {
   }
 
   async play(ms: number): Promise<void> {
-    for (const endMs = this.#world.nowMs + ms; this.#world.nowMs < endMs; ) {
+    for (const endMs = this.#world.nowMs + ms; this.#world.nowMs < endMs;) {
       await this.#world.run(this.#world.nowMs + STEP_MS)
       await sleep(this.#context.clock, STEP_MS)
     }

@@ -66,7 +66,7 @@ export function matches(old: Lines, text: Lines): readonly (number | undefined)[
       lengths[row]?.fill(length, column, column + 1)
     }
   }
-  for (let row = 0, column = 0; row < rows && column < columns; ) {
+  for (let row = 0, column = 0; row < rows && column < columns;) {
     if (old[start + row] === text[start + column]) found[start + row++] = start + column++
     else if (lengthAt(row + 1, column) >= lengthAt(row, column + 1)) row++
     else column++

@@ -25,8 +25,7 @@ export interface Entry {
 
 /** The headers of an HTTP request: a record, as in `node:http`, or the `Headers` of `fetch`. */
 export type IncomingHeaders =
-  | Readonly<Record<string, string | readonly string[] | undefined>>
-  | { get(name: string): string | null }
+  Readonly<Record<string, string | readonly string[] | undefined>> | { get(name: string): string | null }
 
 /** The options that every call accepts. */
 export interface CallOptions {

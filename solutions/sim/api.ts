@@ -2,16 +2,7 @@
 
 /** The kinds of fault that `simulate` can inject. */
 export type FaultKind =
-  | 'crash'
-  | 'pause'
-  | 'partition'
-  | 'delay'
-  | 'reset'
-  | 'lost-reply'
-  | 'split'
-  | 'half-open'
-  | 'deploy'
-  | 'skew'
+  'crash' | 'pause' | 'partition' | 'delay' | 'reset' | 'lost-reply' | 'split' | 'half-open' | 'deploy' | 'skew'
 
 /** The signs of a vacuous pass that a test can declare to be intended. */
 export type Allowance = 'unreached-hosts' | 'warm-up' | 'skipped-faults' | 'unsupported-commands' | 'shared-modules'

@@ -54,7 +54,7 @@ function previewOf(store: Store): ReadonlyMap<string, string> {
 
 function hasAwaitedSaga(store: Store): boolean {
   const prefix = new TextEncoder().encode(SAGA_PREFIX)
-  for (let from: Uint8Array | undefined = prefix; from !== undefined; ) {
+  for (let from: Uint8Array | undefined = prefix; from !== undefined;) {
     const page = store.query({ kind: 'range', prefix, from, limit: store.size })
     if (page.kind !== 'range') return false
     if (page.entries.some(({ value }) => isAwaitedSaga(value))) return true

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Channel, ChannelClosed, CLOSED, EMPTY } from '#message-passing/channel'
 import { type Observed, observe, settle } from '../harness/observe.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { sleep } from '#message-passing/clock'
 import { DeadlineExceeded, TaskGroupFailed, TasksStillRunning } from '#message-passing/task-failures'

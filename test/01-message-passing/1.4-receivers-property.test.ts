@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Broadcast, type Delivery } from '#message-passing/broadcast'
 import { CLOSED } from '#message-passing/channel'

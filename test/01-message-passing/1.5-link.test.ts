@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { constant, type Distribution, uniform } from '#message-passing/distributions'
 import { type Fate, Link, type LinkSettings, PERFECT_LINK } from '#message-passing/link'

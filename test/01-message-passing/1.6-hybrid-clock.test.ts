@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { ClockTooFarAhead, compareHybrid, HybridClock, type HybridTime } from '#message-passing/hybrid-clock'
 import { type CaseLog, checkProperty } from '../harness/property.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { compareStamps, LamportClock, type Stamp } from '#message-passing/lamport-clock'
 import { showOnFailure } from '../harness/input.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { unzigzag, writeVarint64, zigzag } from '#serialization/varint'
 import { checkProperty } from '../harness/property.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { bool, list, literal, numbered, optional, type Shape, string, struct, u32 } from '#serialization/schema'
 import { show, showOnFailure } from '../harness/input.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { test } from 'vitest'
 import { describeValue } from '#serialization/codec/describe'
 import { checkProperty } from '../harness/property.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { defaultOf, isDefault } from '#serialization/defaults'
 import { protobuf } from '#serialization/protobuf'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { ANSWERS_LENGTH_MAX, answerTo, COMMAND_BYTES_MAX, lineServer } from '#networking/line-server'
 import { show, showOnFailure } from '../harness/input.ts'

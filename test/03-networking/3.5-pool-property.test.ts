@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { NoEndpoint, PoolExhausted } from '#networking/pool/errors'
 import type { Lease } from '#networking/pool/lease'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Mailbox, type MailboxOptions } from '#actors/mailbox'
 import { SystemMessage } from '#actors/system-message'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, describe, expect, test } from 'vitest'
 import type { ActorRef } from '#actors/actor-ref'
 import { type Directive, type Strategy, Supervisor } from '#actors/supervision'

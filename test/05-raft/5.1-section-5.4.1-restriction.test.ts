@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Term } from '#raft/core/messages'
 import { isUpToDate } from '#raft/election'

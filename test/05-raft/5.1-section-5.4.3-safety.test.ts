@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Effect } from '#raft/core/effects'
 import type { Message, ServerId, Term } from '#raft/core/messages'

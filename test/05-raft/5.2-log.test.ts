@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { appendAfter, conflictAt, type Log, matchesAt, nextAfterConflict, termAt } from '#raft/log'
 import { show, showOnFailure } from '../harness/input.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type CaseLog, checkProperty } from '../harness/property.ts'
 import { type Direction, Pair } from './fixtures/pair.ts'

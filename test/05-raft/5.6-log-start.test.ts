@@ -1,5 +1,5 @@
 /** How a snapshot affects a server's log, whether it is the server's own or comes from the leader. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { absoluteIndex } from '#raft/core/log-offset'
 import type { Index, Term } from '#raft/core/messages'

@@ -1,5 +1,5 @@
 /** The leader lease: how long a leader can be sure that there is no other leader. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Lease } from '#raft/lease'
 import { checkProperty } from '../harness/property.ts'

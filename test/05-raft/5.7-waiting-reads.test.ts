@@ -1,5 +1,5 @@
 /** A read waits until its server has applied the read index. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { WaitingReads } from '#raft/waiting-reads'
 import { expectFor } from '../harness/input.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { type Rate, TokenBucket } from '#resilience/rate-limit'
 import { show, showOnFailure } from '../harness/input.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Random } from '#message-passing/random'
 import { betterOfTwo, inTurn, type Load, leastLoaded, type Pick } from '#resilience/balance'

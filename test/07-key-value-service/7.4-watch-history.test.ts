@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { History, updateBytes } from '#key-value-service/watch-history'
 import { checkProperty } from '../harness/property.ts'

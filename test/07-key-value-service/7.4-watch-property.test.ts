@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Changes } from '#key-value-service/store/change-feed'
 import { type Batch, Cursor } from '#key-value-service/watch-cursor'

@@ -35,7 +35,7 @@ test('each increment is counted once, despite lost requests, lost responses and 
       simulation.host(name, async ({ clock, random }) => {
         const client = new KeyValueClient({ clock, random, nodes, ask })
         // Faults may use up the whole duration, so the client continues until some increments have succeeded.
-        for (let answered = 0; answered < ANSWERED_MIN || clock.now() < DURATION_MS; ) {
+        for (let answered = 0; answered < ANSWERED_MIN || clock.now() < DURATION_MS;) {
           try {
             await client.increment('visits')
             answered += 1

@@ -1,5 +1,5 @@
 /** Edge cases of exercise 8.1, and property tests against a sorted list of the values. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { type Bucket, boundsThrough, bucketOf, Histogram } from '#observability/histogram'
 import { checkProperty, listed } from '../harness/property.ts'

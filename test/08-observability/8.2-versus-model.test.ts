@@ -1,5 +1,5 @@
 /** Edge cases of exercise 8.2, and a property test of `drive` against a model of a queue. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { sleep } from '#message-passing/clock'
 import { Random } from '#message-passing/random'

@@ -1,5 +1,5 @@
 /** Edge cases of exercise 8.3, and property tests against simple models. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Counter, Family, OTHER, type Sample, Total } from '#observability/series'
 import { checkProperty } from '../harness/property.ts'

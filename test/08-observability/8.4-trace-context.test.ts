@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Random } from '#message-passing/random'
 import { callerIn, continued, RANDOM_ID, SAMPLED } from '#observability/trace-context'

@@ -1,5 +1,5 @@
 /** Edge cases of exercise 8.4, and property tests with headers and calls whose results are known by construction. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { sleep } from '#message-passing/clock'
 import { Random } from '#message-passing/random'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Marks, type Noted, partsOf } from '#observability/marks'
 import { Steps } from '../harness/input.ts'

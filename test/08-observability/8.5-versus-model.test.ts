@@ -1,5 +1,5 @@
 /** Edge cases of exercise 8.5, and property tests against a complete history and constructed timelines. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Marks, type Noted, type Part, partsOf } from '#observability/marks'
 import { showOnFailure } from '../harness/input.ts'

@@ -1,5 +1,5 @@
 /** Edge cases of exercise 9.1, and a property test that follows a cluster through many changes. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Placement } from '#streams-and-shards/spread'
 import { checkProperty } from '../harness/property.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { type Entry, Group, type Stream } from '#streams-and-shards/stream'
 import { BEFORE_ALL, compareIds, formatId, PART_MAX, type StreamId } from '#streams-and-shards/stream/id'

@@ -1,5 +1,5 @@
 /** Edge cases of exercise 9.2, and a property test against a model made of plain arrays. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { type Delivery, type Entry, Group, Stream } from '#streams-and-shards/stream'
 import { BEFORE_ALL, compareIds, formatId, LAST_ID, PART_MAX, type StreamId } from '#streams-and-shards/stream/id'

@@ -1,5 +1,5 @@
 /** Edge cases of exercise 9.3, and a property test against a model that applies each event once. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Transaction, TransactionAnswer } from '#key-value-service/operation'
 import { MemoryLog } from '#streams-and-shards/events/memory-log'

@@ -1,5 +1,5 @@
 /** Edge cases of exercise 9.4, and property tests. `ScriptedWorker` checks the rules after every step. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { next } from '#streams-and-shards/handover'
 import { checkProperty, listed } from '../harness/property.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { type NodeId, newName, nextStep, type Step } from '#streams-and-shards/move'
 import { Steps } from '../harness/input.ts'

@@ -1,5 +1,5 @@
 /** Edge cases of exercise 9.5, and a property test that starts a move from any state of a shard. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { newName, nextStep, type Replica } from '#streams-and-shards/move'
 import { show, showOnFailure } from '../harness/input.ts'

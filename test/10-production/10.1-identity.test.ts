@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Certificate } from '#networking/certificate'
 import { type Identity, identityOf, mayJoin } from '#production/identity'

@@ -1,5 +1,5 @@
 /** Edge cases of exercise 10.1, and a property test with certificates whose validity is known by construction. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { identityOf, mayJoin } from '#production/identity'
 import { checkProperty } from '../harness/property.ts'

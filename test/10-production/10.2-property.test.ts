@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { test } from 'vitest'
 import type { Answer } from '#key-value-service/operation'
 import type { Grant, Right } from '#production/permissions'

@@ -1,5 +1,5 @@
 /** Edge cases of exercise 10.2, and property tests against a table of what each step reads and writes. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Change, Guard, LogOperation, Query, Step } from '#key-value-service/operation'
 import { allows, type Need, needsOf, type Right } from '#production/permissions'

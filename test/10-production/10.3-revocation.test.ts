@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { LogOperation, StoreEntry, Write } from '#key-value-service/operation'
 import type { Outcome } from '#key-value-service/service'

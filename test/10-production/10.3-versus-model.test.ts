@@ -1,5 +1,5 @@
 /** Edge cases of exercise 10.3, and a property test against a store that receives the writes without a guard. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Guard, LogOperation, Write } from '#key-value-service/operation'
 import type { Outcome } from '#key-value-service/service'

@@ -1,5 +1,5 @@
 /** Edge cases of exercise 10.4, and property tests against a list of the steps that the page allows. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { canSpare, type NodeView, next, rotation } from '#production/rollout'
 import { checkProperty } from '../harness/property.ts'

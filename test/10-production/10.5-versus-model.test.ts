@@ -1,5 +1,5 @@
 /** Edge cases of exercise 10.5, and a property test of `plan` against a store that applies the same updates. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Answer, Step, StoreEntry, TransactionAnswer, Update } from '#key-value-service/operation'
 import { keysOf, keysToRead, type Put, type ReadSet, storeOf } from '#production/etcd/read-set'

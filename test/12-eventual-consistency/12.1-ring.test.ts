@@ -1,5 +1,5 @@
 /** Checks of the hash ring: examples with chosen positions, and a property test against a linear walk. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { hash32 } from '#eventual-consistency/hash'
 import { buildRing, preferenceList, type Ring, type Token, tokenName } from '#eventual-consistency/ring'

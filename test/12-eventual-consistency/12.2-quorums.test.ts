@@ -1,5 +1,5 @@
 /** Checks of writes, merges and quorum reads. The model tracks which writes each replica knows, as explicit sets. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { quorumRead } from '#eventual-consistency/quorum-read'
 import { applyWrite, mergeVersions, NO_VERSIONS, type Versions, valuesOf } from '#eventual-consistency/versions'

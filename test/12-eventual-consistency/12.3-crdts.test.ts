@@ -1,5 +1,5 @@
 /** Checks of the counter and the set. The model of a replica is the set of operations that it has received. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { test } from 'vitest'
 import {
   addElement,

@@ -1,5 +1,5 @@
 /** Checks of Merkle trees, their comparison, and the reconciliation of entries. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   bucketOf,

@@ -1,5 +1,5 @@
 /** Checks of the member list and of a single probe, on a virtual clock. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { MemberList, type MemberState, supersedes } from '#eventual-consistency/member-list'
 import { startProbe } from '#eventual-consistency/probe'

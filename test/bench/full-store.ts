@@ -54,7 +54,7 @@ const report = (step: string) => console.log(`${step.padEnd(36)} peak ${Math.rou
 
 /** Writes all data, and repeats a write that an election interrupts. */
 async function writeAll(afterEach: () => unknown = () => {}): Promise<void> {
-  for (let part = 0; part < (2 * quotaBytes) / MIB - 3 - shards; ) {
+  for (let part = 0; part < (2 * quotaBytes) / MIB - 3 - shards;) {
     const { head } = await call(nodes.ports.redis, writeOf(part))
     if (head.startsWith('-OOM')) throw new Error(`the store is full after ${part} writes`)
     if (!head.startsWith('-')) part += 1

@@ -115,7 +115,7 @@ async function finalStates({ http }: Endpoints) {
     http.map(async (node) => {
       const pages: string[] = []
       const names: string[] = []
-      for (let next: string | undefined = '/keys?limit=1000'; next !== undefined; ) {
+      for (let next: string | undefined = '/keys?limit=1000'; next !== undefined;) {
         const page: { readonly keys: readonly { readonly key: string }[]; readonly next?: string } = await (
           await fetchWithRetry(`${node}${next}`)
         ).json()

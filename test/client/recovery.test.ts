@@ -1,5 +1,5 @@
 /** A client under steady traffic, before and after an outage, at any latency below the timeout of an attempt. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { KeyValueClient } from '#key-value-service/client/client'
 import { ATTEMPT_TIMEOUT_MS } from '#key-value-service/client/leader-router'

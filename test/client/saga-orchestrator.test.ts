@@ -1,5 +1,5 @@
 /** The orchestrator of `quorum/client` in virtual time. Its leases have no timers here; `saga-lease.test.ts` adds them. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { QuorumError } from '#client/quorum-error'
 import { Orchestrator, type StepDefinition } from '#client/sagas/saga-orchestrator'

@@ -1,5 +1,5 @@
 /** Tests how the cluster figure turns a trace into snapshots, for its own runs and for failed checks. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { uniform } from '#message-passing/distributions'
 import { Simulation } from '#message-passing/simulation'

@@ -1,5 +1,5 @@
 /** Tests the cluster figure's captions, text alternative and links. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { captionOf, descriptionOf, latestOf } from '../../.vitepress/theme/figures/cluster/caption.ts'
 import { MISTAKES } from '../../.vitepress/theme/figures/cluster/mistakes.ts'

@@ -1,7 +1,7 @@
 /** Generates a reader's history, and plays it on a small book with any release's commands. */
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { progressFile } from '../../chapters/commands/progress/progress.ts'
 import { type Commands, EXERCISES, type Outcome, type SmallBook } from './small-book.ts'
 

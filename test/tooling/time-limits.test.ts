@@ -1,6 +1,6 @@
 /** The CPU time limit of a check applies to each of its cases, so that a slow machine does not fail correct code. */
 import { performance } from 'node:perf_hooks'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, expect, type TestContext, test, vi } from 'vitest'
 import { withTimeLimits } from '../../chapters/commands/exercise-runner/time-limits.ts'
 import { checkProperty } from '../harness/property.ts'

@@ -8,7 +8,7 @@ const INDENT_MAX = 12
 function indentsOf(view: EditorView): DecorationSet {
   const lines = view.visibleRanges.flatMap(({ from, to }) => {
     const found = []
-    for (let at = from; at <= to; ) {
+    for (let at = from; at <= to;) {
       const line = view.state.doc.lineAt(at)
       const width = /^\s*(?:(?:\*|\/\/) )?/.exec(line.text)?.[0].length ?? 0
       const style = `--indent: ${Math.min(width, INDENT_MAX)}ch`

@@ -38,7 +38,7 @@ export async function readEvents(text: string, { pause, progress }: Pace): Promi
   const opening = readJsonLines(header === undefined ? first || text.slice(0, 80) : slice(header, ''))
   if (!opening.ok || header === undefined) return opening
   const events: TraceEvent[] = []
-  for (let start = first.length; start < text.length; ) {
+  for (let start = first.length; start < text.length;) {
     const cutAt = text.indexOf('\n', start + SLICE_CHARS)
     const lines = cutAt < 0 ? text.slice(start) : text.slice(start, cutAt + 1)
     const read = readJsonLines(slice(header, lines))

@@ -54,7 +54,7 @@ export function cutLoops(steps: readonly Step[], keepsEnd: boolean): readonly St
   const limit = keepsEnd ? steps.length - 1 : steps.length
   const kept: Step[] = []
   const cut = new Set<number>()
-  for (let at = 0; at < steps.length; ) {
+  for (let at = 0; at < steps.length;) {
     const loop = repeatedLives(steps, at, limit) ?? repeatedSteps(steps, at, limit)
     const first = steps[loop?.start ?? -1]
     kept.push(...steps.slice(at, loop?.start ?? at + 1))

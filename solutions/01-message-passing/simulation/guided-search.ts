@@ -65,7 +65,7 @@ export async function guidedSearch<Plan, Outcome, At extends Point>(
 ): Promise<{ readonly runs: number; readonly found: Trial<Plan, Outcome> | undefined }> {
   const corpus = new Map<string, Entry<Plan, At>>()
   let runs = 0
-  for (let cost = 0; runs < search.runsMax && cost < 1; ) {
+  for (let cost = 0; runs < search.runsMax && cost < 1;) {
     const random = new Random(search.seed).fork(`guided run ${runs}`)
     const prefix = runs >= FRESH_RUNS && random.chance(search.prefixShare) ? visit(corpus, random) : undefined
     const share = Math.max(runs / search.runsMax, cost)

@@ -184,7 +184,7 @@ function endAt(file: Uint8Array, offset: number): LogEnd {
  * sectors.
  */
 function hasUnwrittenSector(file: Uint8Array, offset: number, end: number): boolean {
-  for (let at = offset; at < end; ) {
+  for (let at = offset; at < end;) {
     const sectorEnd = at - (at % SECTOR_BYTES) + SECTOR_BYTES
     if (file.subarray(at, sectorEnd).every(isZero)) return true
     at = sectorEnd

@@ -86,7 +86,7 @@ export class SendingHalf {
   /** Removes the next `length` bytes and returns them. The result is a copy, because the receiver may modify it. */
   #take(length: number): Uint8Array {
     const bytes = new Uint8Array(length)
-    for (let at = 0; at < length; ) {
+    for (let at = 0; at < length;) {
       const oldest = this.#written.next ?? bytes // never undefined, because `length` is at most `#unsentBytes`
       const part = oldest.subarray(this.#sentOfOldest, this.#sentOfOldest + length - at)
       bytes.set(part, at)

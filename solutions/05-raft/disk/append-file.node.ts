@@ -180,7 +180,7 @@ export class AppendFile {
     const file = await openFile(this.#path, 'r+')
     try {
       const chunk = new Uint8Array(Math.min(CHUNK_BYTES, this.length))
-      for (let at = 0; at < this.length; ) {
+      for (let at = 0; at < this.length;) {
         const { bytesRead } = await file.read(chunk, 0, Math.min(chunk.length, this.length - at), at)
         if (bytesRead === 0) break
         at += (await file.write(chunk, 0, bytesRead, at)).bytesWritten
@@ -196,7 +196,7 @@ export class AppendFile {
  * tries to write the rest, and that second write throws.
  */
 function writeAll(file: number, bytes: Uint8Array, at: number): void {
-  for (let written = 0; written < bytes.length; ) {
+  for (let written = 0; written < bytes.length;) {
     written += writeSync(file, bytes, written, bytes.length - written, at + written)
   }
 }

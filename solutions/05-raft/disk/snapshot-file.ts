@@ -89,7 +89,7 @@ function decodeStart(payload: Uint8Array): LogStart {
  */
 async function* payloadsOf(snapshot: Pick<Snapshot, 'length' | 'read'>): AsyncGenerator<Uint8Array, void> {
   let bytesMax = READ_BYTES
-  for (let at = 0; at < snapshot.length; ) {
+  for (let at = 0; at < snapshot.length;) {
     const bytes = await snapshot.read(at, bytesMax)
     let end = 0
     for (let record = recordAt(bytes, 0); record !== undefined; record = recordAt(bytes, end)) {

@@ -71,7 +71,7 @@ function causalOrder(history: readonly KeyOperation[]): Precedence {
   const causes = new Map<KeyOperation, Set<KeyOperation>>(history.map((operation) => [operation, new Set()]))
   const hasRead = (read: KeyOperation, { input }: KeyOperation) =>
     isRead(read) && 'value' in input && input.key === read.input.key && input.value === read.output
-  for (let isGrowing = true; isGrowing; ) {
+  for (let isGrowing = true; isGrowing;) {
     isGrowing = false
     for (const [operation, own] of causes) {
       const before = own.size

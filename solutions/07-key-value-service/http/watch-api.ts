@@ -147,7 +147,7 @@ function* encodeChunks({ revision, updates }: Batch): Generator<string, string> 
 }
 
 function joined(chunks: Iterator<string, string>): string {
-  for (let text = ''; ; ) {
+  for (let text = ''; ;) {
     const { done, value } = chunks.next()
     text += value
     if (done) return text

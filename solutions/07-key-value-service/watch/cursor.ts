@@ -57,7 +57,7 @@ export class Cursor {
    */
   next(): Batch | 'compacted' {
     const updates: Changes[] = []
-    for (let bytes = 0; bytes < BATCH_BYTES; ) {
+    for (let bytes = 0; bytes < BATCH_BYTES;) {
       const update = this.#history.after(this.#revision)
       if (update === 'compacted') return 'compacted'
       if (update === undefined) break

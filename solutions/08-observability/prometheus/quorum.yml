@@ -11,4 +11,4 @@ rule_files: [alerts.yml]
 scrape_configs:
   - job_name: quorum
     static_configs:
-      - targets: ['127.0.0.1:8380', '127.0.0.1:8381', '127.0.0.1:8382']
+      - targets: ["127.0.0.1:8380", "127.0.0.1:8381", "127.0.0.1:8382"]

@@ -154,7 +154,7 @@ export class EtcdGrpcStore implements Etcd {
   /** The exact expiry times of these keys, by key. Values are discarded batch by batch. */
   async #readExpiryTimes(kvs: readonly KeyValue[], revision: Revision): Promise<Map<string, number | undefined>> {
     const times = new Map<string, number | undefined>()
-    for (let from = 0, count = FIRST_BATCH_KEYS; from < kvs.length; ) {
+    for (let from = 0, count = FIRST_BATCH_KEYS; from < kvs.length;) {
       const keys = kvs.slice(from, from + count).map(({ key }) => key.subarray(this.#prefix.length))
       const requests = keys.map((key) => this.#request({ from: key }))
       const read = await this.#readAll(requests, revision)

@@ -40,7 +40,7 @@ export async function loseWrites(adversary: Adversary): Promise<void> {
   const longestMs = adversary.remainingMs / 2
   const isSilencing = random.chance(0.6)
   await adversary.sleep(adversary.upTo(longestMs))
-  for (let hosts: string[] = []; adversary.isActive; ) {
+  for (let hosts: string[] = []; adversary.isActive;) {
     if (hosts.length === 0) hosts = adversary.others()
     const host = hosts.pop() ?? adversary.leader
     const downMs = random.chance(0.7) ? REBOOT_MS : random.uniform() * longestMs + REBOOT_MS

@@ -90,7 +90,7 @@ export async function alternateLeaders(adversary: Adversary): Promise<void> {
     for (let sent = 0; sent < requests; sent++) adversary.probe(host, 1, 35 * sent)
     await adversary.sleep(30)
   }
-  for (let third: string | undefined; adversary.isActive; ) {
+  for (let third: string | undefined; adversary.isActive;) {
     const first = await nextLeader(adversary)
     await adversary.sleep(60)
     adversary.probe(first, 1)

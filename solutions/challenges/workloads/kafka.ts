@@ -68,10 +68,10 @@ export const kafkaWorkload: WorkloadFactory = (settings, _nodes, runRandom) => {
       if (reached.size > 0) await client.call({ type: 'commit_offsets', offsets: toFields(reached) })
     },
     async finish(client) {
-      for (const unread = [...ends.keys()]; unread.length > 0; ) {
+      for (const unread = [...ends.keys()]; unread.length > 0;) {
         const keys = unread.splice(0, KEYS_PER_FINAL_POLL)
         const positions: Positions = new Map(keys.map((key) => [key, 0n]))
-        for (let idle = 0; idle < IDLE_POLLS_MAX && positions.size > 0; ) {
+        for (let idle = 0; idle < IDLE_POLLS_MAX && positions.size > 0;) {
           idle = (await poll(client, positions)).size === 0 ? idle + 1 : 0
           for (const [key, next] of positions) if (next > (ends.get(key) ?? -1)) positions.delete(key)
         }

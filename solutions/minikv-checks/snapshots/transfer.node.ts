@@ -106,7 +106,7 @@ export class Transfer {
   async requireDone(withinMs: number): Promise<void> {
     const cluster = this.#cluster
     const untilMs = cluster.nowMs + withinMs
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       await cluster.lab.sleep(500)
       isLast = cluster.nowMs >= untilMs
       if (!this.links.isBusy && (await this.#confirmsWrite())) return

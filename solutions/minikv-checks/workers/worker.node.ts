@@ -28,7 +28,7 @@ const pulse = new Uint32Array(new SharedArrayBuffer(12))
 
 /** A long message doesn't fit into the pipe at once. */
 function post(message: WorkerMessage): void {
-  for (let rest = Buffer.from(`\n${jsonLine(message)}`); rest.length > 0; ) {
+  for (let rest = Buffer.from(`\n${jsonLine(message)}`); rest.length > 0;) {
     try {
       rest = rest.subarray(writeSync(MESSAGE_DESCRIPTOR, rest))
     } catch (error) {

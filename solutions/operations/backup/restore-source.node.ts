@@ -32,7 +32,7 @@ export class RestoreSource {
   async *read(): AsyncGenerator<Uint8Array, void> {
     if (this.#kept !== undefined && this.hash !== '') return yield* this.#kept
     const [hash, buffer] = [createHash('sha256'), new Uint8Array(READ_BYTES)]
-    for (let offset = 0; ; ) {
+    for (let offset = 0; ;) {
       const { bytesRead } = await this.#file.read(buffer, 0, READ_BYTES, this.#kept === undefined ? offset : null)
       if (bytesRead === 0) break
       const bytes = buffer.slice(0, bytesRead)

@@ -109,7 +109,7 @@ function writeFile(calls: SystemCalls, target: Target, data: unknown, given: unk
   return (function* () {
     throwIfAborted(options)
     yield* withFile(calls, target, [options.flag ?? flag, options.mode], function* (descriptor) {
-      for (let done = 0; done < bytes.length; ) done += yield* writeBytes(calls, descriptor, bytes.subarray(done))
+      for (let done = 0; done < bytes.length;) done += yield* writeBytes(calls, descriptor, bytes.subarray(done))
       if (options.flush) yield* sync(calls, descriptor, 'fsync')
     })
   })()

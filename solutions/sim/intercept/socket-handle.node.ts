@@ -121,7 +121,7 @@ export class SocketHandle {
 
   #readIntoBuffer(bytes: Buffer, onRead: OnRead): boolean {
     let wantsMore = true
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const buffer: Uint8Array = this.#option('kBufferGen')?.() ?? this.#option('kBuffer')
       const length = bytes.copy(buffer, 0, at)
       wantsMore = onRead.call(this.#socket, length, buffer) !== false && wantsMore

@@ -99,7 +99,7 @@ export class KernelSocket implements Connection {
   write(bytes: Uint8Array, joins = this.#tail?.sentMs === this.#machines.nowMs): boolean {
     if (this.#hasEnded || !this.isOpen) return false
     if (!joins) this.#tail = undefined
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       if (this.#tail === undefined || this.#tail.length === PACKET_BYTES_MAX) {
         this.#tail = { writes: [], sentMs: this.#machines.nowMs, length: 0 }
         this.pipe.send(this.#tail.writes)

@@ -302,7 +302,7 @@ export class Engine {
     start(backend)
     const pollMs = others.every((each) => each.exchange.isIdle) ? UNCONTENDED_POLL_MS : 1
     const isRunning = () => !exchange.isAnswered && session.wait === undefined && !backend.isClosed
-    for (const computed = new AwakeStopwatch(); isRunning(); ) {
+    for (const computed = new AwakeStopwatch(); isRunning();) {
       const elapsedMs = computed.elapsedMs()
       if (elapsedMs > STATEMENT_MS_MAX && !session.isScript)
         throw new Error(`a statement of ${session.host} was still computing after ${STATEMENT_MS_MAX} ms of real time`)

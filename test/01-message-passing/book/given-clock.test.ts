@@ -1,5 +1,5 @@
 /** Tests of the virtual and real clocks, and of `sleep` and `after`. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { after, sleep } from '#message-passing/clock'
 import { RealClock } from '#message-passing/clock.node'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { ChannelClosed, CLOSED, EMPTY } from '#message-passing/channel'
 import type { Frame } from '#message-passing/worker/frames'

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, inject, test } from 'vitest'
 import type { LogEnd } from '#serialization/record'
 import { runBatch } from '../../fuzz/02-serialization/batch.ts'

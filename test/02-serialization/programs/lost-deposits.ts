@@ -15,7 +15,7 @@ function ledgerOf(amounts: readonly number[]): Uint8Array {
 function depositsIn(file: Uint8Array): readonly number[] {
   const view = new DataView(file.buffer)
   const deposits: number[] = []
-  for (let at = 0; at + 4 <= file.length; ) {
+  for (let at = 0; at + 4 <= file.length;) {
     const end = at + 4 + view.getUint32(at, true)
     if (end > file.length) break
     const json = new TextDecoder().decode(file.subarray(at + 4, end))

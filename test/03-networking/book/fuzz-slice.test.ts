@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, inject, test } from 'vitest'
 import { runBatch } from '../../fuzz/03-networking/batch.ts'
 import { type Outcome, READERS, type Read, type Readers } from '../../fuzz/03-networking/readers.ts'

@@ -1,5 +1,5 @@
 /** The line server's provided helpers for tokenizing a line, detaching a string and encoding responses. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { ChunkedEncoder } from '#networking/chunked-encoder'
 import { detachString, tokenize } from '#networking/tokenize-line'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { errorReply, NULL, type Reply } from '#networking/resp/reply'
 import { checkProperty } from '../../harness/property.ts'

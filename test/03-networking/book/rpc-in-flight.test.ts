@@ -1,5 +1,5 @@
 /** `InFlight` behaves like a `Map` for any sequence of ids. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { InFlight } from '#networking/rpc/in-flight'
 import { checkProperty } from '../../harness/property.ts'

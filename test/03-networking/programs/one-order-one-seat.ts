@@ -20,7 +20,7 @@ export async function oneOrderOneSeat({ print }: Program): Promise<void> {
     }),
   )
   world.host('web shop', async (host) => {
-    for (let response = ''; response !== 'sold'; ) {
+    for (let response = ''; response !== 'sold';) {
       response = await ask(host, 'order 17: one seat for Ada', 100).catch((error: Error) => error.message)
       print(`${host.clock.now()} ms  web shop: ${response}`)
       await sleep(host.clock, 100)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Save } from '#raft/core/effects'
 import type { MessageOf } from '#raft/core/messages'

@@ -1,5 +1,5 @@
 /** Tests the linearizability checker on appends whose responses do not reveal their order. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { checkLinearizability } from '#key-value-service/checker/check-history'
 import { History, type Operation } from '#key-value-service/checker/history'
@@ -20,7 +20,7 @@ function appendHistory(count: number): readonly KeyOperation[] {
   const idle = Array.from({ length: 8 }, (_, index) => `${index + 1}`)
   const due: (() => void)[] = []
   let value = ''
-  for (let begun = 0; begun < count || due.length > 0; ) {
+  for (let begun = 0; begun < count || due.length > 0;) {
     const client = begun < count && random.chance(0.5) ? idle.pop() : undefined
     if (client === undefined) {
       if (due.length > 0) due.splice(random.integer(0, due.length), 1)[0]?.()

@@ -36,7 +36,7 @@ async function measureContender(name: string, { connections, inFlight }: Workloa
     })
     const tally = new Tally(performance.now() + WARM_UP_MS, MEASURED_MS)
     const askOn = async (ask: () => Promise<void>) => {
-      for (let sentMs = performance.now(); !tally.isOver(sentMs); ) {
+      for (let sentMs = performance.now(); !tally.isOver(sentMs);) {
         await ask()
         const nowMs = performance.now()
         tally.add(sentMs, nowMs)

@@ -35,7 +35,7 @@ async function streamAt(address: string, endServers: () => Promise<void>): Promi
     async readAll(count, onRead) {
       const readNext = () => client.xReadGroup(GROUP, 'ada', { key: STREAM, id: '>' }, { COUNT: BATCH })
       let next = readNext()
-      for (let read = 0; read < count; ) {
+      for (let read = 0; read < count;) {
         const ids = idsIn(await next)
         if (ids.length === 0) throw new Error(`the stream has ended after ${read} of ${count} events`)
         const acknowledged = client.xAck(STREAM, GROUP, ids)

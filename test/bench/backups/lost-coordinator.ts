@@ -17,7 +17,7 @@ function loseCoordinator(signal: NodeJS.Signals): Promise<void> {
     await sleep(3_000) // until the leaders have spread over the nodes
     fetch(`http://${coordinator}/backup`).catch(() => {})
     let longestMs = 0
-    for (const endMs = performance.now() + 3_000; performance.now() < endMs; ) {
+    for (const endMs = performance.now() + 3_000; performance.now() < endMs;) {
       const startMs = performance.now()
       await Promise.all(KEYS.map((key) => kv.set(key, '1')))
       longestMs = Math.max(longestMs, Math.round(performance.now() - startMs))

@@ -1,5 +1,5 @@
 /** The lease of a saga in virtual time: who may run the steps, when another call takes over, and which keys remain. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
 import type { Data } from '#client/api'
 import type { LeaseClient } from '#client/leases/lease-timer'

@@ -70,7 +70,7 @@ const MODELS: Partial<Readonly<Record<Format, (bytes: Uint8Array) => Outcome>>> 
   frames(bytes) {
     const messages: string[] = []
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
-    for (let at = 0; at + 4 <= bytes.length; ) {
+    for (let at = 0; at + 4 <= bytes.length;) {
       const length = view.getUint32(at, true)
       if (length > FRAME_BYTES_MAX) return { messages, refused: 'too long' }
       if (at + 4 + length > bytes.length) break

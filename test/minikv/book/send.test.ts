@@ -1,7 +1,7 @@
 /** `npm run minikv send`, against servers that answer well, badly or never. */
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { runSend, sendCommand } from '../../../chapters/commands/minikv/client/send.ts'
 import { ephemeralPort } from '../../harness/ephemeral-ports.ts'

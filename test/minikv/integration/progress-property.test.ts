@@ -2,7 +2,7 @@
 
 import fs from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect } from 'vitest'
 import { tasksOf } from '#minikv-checks/tasks/tasks'
 import { filesBelow } from '../../../chapters/commands/files/files.ts'

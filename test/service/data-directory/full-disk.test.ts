@@ -111,7 +111,7 @@ test('a snapshot that runs out of space is abandoned and retried later, and the 
   const snapshots = new Snapshots({ storage, logBytesMin: 8_000, onFatal: never, onFull }, setImmediate)
   let index = 0
   const write = async (count: number) => {
-    for (let last = index + count; index < last; ) {
+    for (let last = index + count; index < last;) {
       index += 1
       await append(storage, index)
       store.apply(index, { kind: 'set', key: fromText(`k${index}`), value })

@@ -87,7 +87,7 @@ describe('a list', () => {
     const keys = ['1', '2', '3'].map((digit) => `a${mark}${mark}${digit}`)
     for (const key of [...keys, 'b']) client.ask(`PUT /keys/${encodeURIComponent(key)}`)
     const pages: string[][] = []
-    for (let next = `/keys?prefix=${encodeURIComponent(`a${mark}`)}&limit=1`; next && pages.length < 5; ) {
+    for (let next = `/keys?prefix=${encodeURIComponent(`a${mark}`)}&limit=1`; next && pages.length < 5;) {
       const page = bodyOf(client, `GET ${next}`)
       pages.push(page.keys.map(({ key }: { readonly key: string }) => key))
       next = page.next

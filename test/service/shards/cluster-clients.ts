@@ -106,7 +106,7 @@ async function connectGlide(ports: readonly number[]): Promise<ClusterClient> {
     get: (key) => client.get(key),
     async scan(match) {
       const keys: string[] = []
-      for (let cursor = new ClusterScanCursor(); !cursor.isFinished(); ) {
+      for (let cursor = new ClusterScanCursor(); !cursor.isFinished();) {
         const [next, page] = await client.scan(cursor, { match, count: PAGE_KEYS })
         keys.push(...page.map(String))
         cursor = next

@@ -149,7 +149,7 @@ async function readPages(world: ServiceSimulation, random: Random): Promise<void
   const { model } = world
   const id = pick(random, world.nodes) ?? ''
   const method = random.chance(0.5) ? 'query' : 'read'
-  for (let from: string | undefined = 'k'; from !== undefined; ) {
+  for (let from: string | undefined = 'k'; from !== undefined;) {
     const since = model.told()
     const query = { kind: 'range', prefix: fromText('k'), from: fromText(from), limit: 1_000 } as const
     const outcome: Outcome | undefined = await world.ask<Outcome>(world.node(id), (node, settle) =>

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Update } from '#key-value-service/operation'
 import { Store, type StoreEntry } from '#key-value-service/store'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Store } from '#key-value-service/store'
 import { fromText, inText } from '../../07-key-value-service/fixtures/store-bytes.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { ExpiryQueue, type Queued } from '#key-value-service/store/expiry-queue'
 import { checkProperty } from '../../harness/property.ts'

@@ -1,5 +1,5 @@
 /** Texts that look like code or times, and the many ways in which SQL can carry a text from a client to a result. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { connect } from './support.ts'
 
 export const TEXT_SCHEMA = 'create table texts (value text)'

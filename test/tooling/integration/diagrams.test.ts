@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { createMarkdownRenderer, disposeMdItInstance, type MarkdownRenderer } from 'vitepress'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { diagramFences } from '../../../.vitepress/markdown/diagrams/fence.ts'

@@ -12,7 +12,7 @@ const SLICE_MS = 1_000
 export const simulate: Simulate<Setup, Input, RunEvent> = async ({ text, servers }, inputs, untilMs, listen) => {
   const recording = new Recording()
   const office = new Office(await compileRule(text), servers, inputs, recording)
-  for (let toMs = 0; toMs < untilMs; ) {
+  for (let toMs = 0; toMs < untilMs;) {
     toMs = Math.min(toMs + SLICE_MS, untilMs)
     await office.run(toMs)
     if (!listen([...recording.take(), ...office.events.splice(0)], toMs)) return

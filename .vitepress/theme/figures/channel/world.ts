@@ -123,7 +123,7 @@ export class World {
 
   async #produce(task: Task): Promise<void> {
     const producer = task.index
-    for (let open = true; open && task.present; ) {
+    for (let open = true; open && task.present;) {
       await this.#spend(task, () => this.#produceMs, 'making')
       if (task.present) open = await this.#send(task)
     }
@@ -151,7 +151,7 @@ export class World {
 
   async #consume(task: Task): Promise<void> {
     const consumer = task.index
-    for (let open = true; open && task.present; ) {
+    for (let open = true; open && task.present;) {
       open = await this.#receive(task)
       if (open && task.present) await this.#spend(task, () => this.#consumeMs, 'working')
     }

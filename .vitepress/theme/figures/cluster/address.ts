@@ -6,8 +6,7 @@ import { readLink, type UrlState, writeLink } from './url-state.ts'
 const NAME = 'cluster'
 
 export type UrlStateResult =
-  | { readonly ok: true; readonly saved: UrlState }
-  | { readonly ok: false; readonly sentence: string }
+  { readonly ok: true; readonly saved: UrlState } | { readonly ok: false; readonly sentence: string }
 
 /** Parses the figure's state from the URL, if the URL has any. */
 export function readUrlState(): UrlStateResult | undefined {

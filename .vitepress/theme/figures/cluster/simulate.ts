@@ -36,7 +36,7 @@ export async function simulate(
   const { simulation } = play
   try {
     for (const { atMs, action } of inputs) simulation.at(atMs, () => play.act(action))
-    for (let toMs = 0; toMs < untilMs; ) {
+    for (let toMs = 0; toMs < untilMs;) {
       toMs = Math.min(toMs + SLICE_MS, untilMs)
       await simulation.run(toMs)
       if (!listen(recording.take(), toMs)) return

@@ -25,8 +25,7 @@ export interface UrlState {
 }
 
 export type ReadLink =
-  | { readonly ok: true; readonly saved: UrlState }
-  | { readonly ok: false; readonly sentence: string }
+  { readonly ok: true; readonly saved: UrlState } | { readonly ok: false; readonly sentence: string }
 
 /** Longer links are rejected. */
 export const LINK_CHARS_MAX = 8_000

@@ -20,8 +20,7 @@ const SLOWDOWN = 25
 const WARM_UP_MS = 400
 
 export type UserAction =
-  | { readonly kind: 'cut' | 'heal' }
-  | { readonly kind: 'add'; readonly customer: Customer; readonly quorum: number }
+  { readonly kind: 'cut' | 'heal' } | { readonly kind: 'add'; readonly customer: Customer; readonly quorum: number }
 
 interface Flight {
   readonly id: number

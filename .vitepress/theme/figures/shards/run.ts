@@ -3,8 +3,7 @@ import { advanceLiveRun } from '../reader-code/live-run.ts'
 import { Nodes, type View } from './nodes.ts'
 
 export type UserAction =
-  | { readonly kind: 'add' | 'overload' }
-  | { readonly kind: 'remove' | 'toggle'; readonly name: string }
+  { readonly kind: 'add' | 'overload' } | { readonly kind: 'remove' | 'toggle'; readonly name: string }
 
 export const beginNodes = () =>
   advanceLiveRun<undefined, UserAction, Nodes, View>({

@@ -133,7 +133,7 @@ function causesOf(diagram: Diagram): ReadonlyMap<number, readonly number[]> {
 
 function walk(next: ReadonlyMap<number, number>, from: number, to: number): readonly number[] {
   const path = [from]
-  for (let index = from; index !== to; ) {
+  for (let index = from; index !== to;) {
     index = next.get(index) ?? to
     path.push(index)
   }

@@ -18,7 +18,7 @@ export function countToTen(
   const simulation = new Simulation<'increment' | 'done'>({ seed, trace, link: { latencyMs: uniform(5, 20), loss } })
 
   simulation.host('client', async (host) => {
-    for (let told = 0; told < COUNT_TO; ) {
+    for (let told = 0; told < COUNT_TO;) {
       let isDone = false
       host.onMessage(() => {
         if (!isDone) host.state({ told: ++told })

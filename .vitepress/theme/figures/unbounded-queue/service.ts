@@ -140,7 +140,7 @@ export class Service {
   /** Simulates the dequeue query, which slows down as the queue grows. A short query isn't displayed. */
   async #fetch(machine: Machine): Promise<void> {
     const beganMs = this.#clock.now()
-    for (let found = 0; found < 1 && this.#channel.size > 0; ) {
+    for (let found = 0; found < 1 && this.#channel.size > 0;) {
       await sleep(this.#clock, LOOK_MS)
       found += LOOK_MS / (BUILD_MS * (this.#channel.size / CROWD) ** 2)
       if (this.#clock.now() - beganMs > SEEN_MS) machine.is = 'fetching'

@@ -56,7 +56,7 @@ export async function retry<T>(
   attempt: () => Promise<T | undefined>,
   pauseMs = RETRY_MS,
 ): Promise<T | undefined> {
-  for (const endMs = awakeNowMs() + PATIENCE_MS; awakeNowMs() < endMs; ) {
+  for (const endMs = awakeNowMs() + PATIENCE_MS; awakeNowMs() < endMs;) {
     signal.throwIfAborted()
     const result = await attempt()
     if (result !== undefined) return result

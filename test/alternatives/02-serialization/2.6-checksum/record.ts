@@ -20,7 +20,7 @@ export function encodeRecord(payload: Uint8Array): Uint8Array {
 export function readRecords(file: Uint8Array, from = 0): LogContents {
   if (!Number.isInteger(from) || from < 0 || file.length < from) throw new RangeError(`not in the file: ${from}`)
   const records: LogRecord[] = []
-  for (let next = from; ; ) {
+  for (let next = from; ;) {
     const found = recordAt(file, next)
     if (!found) return { records, end: verdict(file, next) }
     records.push(found)

@@ -32,7 +32,7 @@ export function lineServer(store: Map<string, string> = new Map()): ConnectionHa
     function answer(): void {
       while (mayWrite && queue.length > 0) {
         const answers: string[] = []
-        for (let length = 0; length < ANSWERS_LENGTH_MAX && queue.length > 0; ) {
+        for (let length = 0; length < ANSWERS_LENGTH_MAX && queue.length > 0;) {
           const next = answerTo(queue.shift() ?? '', store)
           answers.push(next, '\n')
           length += next.length + 1

@@ -1,5 +1,5 @@
 /** Tests a client's pipelined commands while the users change. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { checkProperty } from '../../../harness/property.ts'
 import { HeldService } from '../../redis/redis-client.ts'

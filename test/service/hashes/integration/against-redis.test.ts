@@ -1,5 +1,5 @@
 /** Compares the replies to hash commands with those of `redis-server`. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, onTestFinished, type TestContext, test } from 'vitest'
 import type { Reply } from '#networking/resp/reply'
 import { checkProperty } from '../../../harness/property.ts'

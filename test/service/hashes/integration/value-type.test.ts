@@ -1,5 +1,5 @@
 /** The hash value type in a store: scans, snapshots, limits, cost and the stored format. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Answer, Change } from '#key-value-service/operation'
 import { Store } from '#key-value-service/store'

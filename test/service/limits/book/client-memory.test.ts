@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeEach, describe, expect, test, vi } from 'vitest'
 import { queryThroughGate } from '#key-value-service/limits/answer-gate'
 import { ClientMemory, FULL_MS_MAX, STALL_MS } from '#key-value-service/limits/client-memory'

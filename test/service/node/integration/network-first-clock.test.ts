@@ -8,7 +8,7 @@ import { TcpTransport } from '#networking/transport/tcp.node'
 const BLOCKED_MS = 20
 
 function blockEventLoop(clock: Clock): void {
-  for (const untilMs = clock.now() + BLOCKED_MS; clock.now() < untilMs; );
+  for (const untilMs = clock.now() + BLOCKED_MS; clock.now() < untilMs;);
 }
 
 test('a timer that comes due while the event loop is blocked fires after pending input is read', async () => {

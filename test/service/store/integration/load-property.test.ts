@@ -1,5 +1,5 @@
 /** A store that loads a snapshot must equal the store that applied the same updates one by one. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Update } from '#key-value-service/operation'
 import { KEY_BYTES_MAX, Store, type StoreEntry } from '#key-value-service/store'

@@ -1,5 +1,5 @@
 /** The store's in-memory key layout: how keys spread over segments, keep their values, and are removed. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type StoredValue, toBinaryString, valueIn } from '#key-value-service/store/binary-string'
 import { PackedKeys } from '#key-value-service/store/packed-keys'

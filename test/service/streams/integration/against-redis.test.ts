@@ -1,5 +1,5 @@
 /** Compares the service's replies to stream commands with those of `redis-server`. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Reply } from '#networking/resp/reply'
 import { checkProperty } from '../../../harness/property.ts'

@@ -57,7 +57,7 @@ class Load {
 /** Reads all keys and values of a node, page by page. */
 async function keysOf(member: Member): Promise<ReadonlyMap<string, string>> {
   const found = new Map<string, string>()
-  for (let path = '/keys?limit=200'; path !== undefined; ) {
+  for (let path = '/keys?limit=200'; path !== undefined;) {
     const page = await (await fetchFrom(member, path)).json()
     for (const { key, value } of page.keys) found.set(key, value)
     path = page.next
