@@ -12,7 +12,7 @@ const OTHER_BROWSERS = 'test/site/other-browsers.test.ts'
 const EXHAUSTIVE_STAGES = {
   'planted mistakes': 'test/mutants',
   alternatives: 'test/alternatives',
-  'TypeScript 5': 'test/tsconfig.json',
+  'TypeScript 6': 'test/tsconfig.json',
 }
 
 /** Returns a suite's jobs. For the exhaustive tests, `paths` selects folders and files. */
@@ -22,7 +22,7 @@ export function jobsOfSuite(root: string, suite: Suite, paths: readonly string[]
   )
   if (suite !== 'exhaustive') {
     const slow = files.filter((file) => ['integration', 'browser'].includes(tierOf(file)))
-    return [...slow, 'planted mistakes', 'alternatives', ...(suite === 'all' ? ['TypeScript 5'] : []), 'torture']
+    return [...slow, 'planted mistakes', 'alternatives', ...(suite === 'all' ? ['TypeScript 6'] : []), 'torture']
   }
   const selected = (paths.length === 0 ? ['test'] : paths).flatMap((path) => {
     if (!existsSync(resolve(root, path)))
