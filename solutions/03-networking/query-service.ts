@@ -41,7 +41,9 @@ export function queryHandlers(clock: Clock, database: Database): Handlers<typeof
   ) => {
     const beganAtMs = clock.now()
     try {
-      const rows = await within(clock, { timeoutMs, dueMs, signal }, (context) => all(database.search(text, context)))
+      const rows = await within(clock, { timeoutMs, dueMs, signal }, (context) =>
+        Array.fromAsync(database.search(text, context)),
+      )
       return { rows, execution_time_ms: Math.round(clock.now() - beganAtMs) }
     } catch (error) {
       if (!(error instanceof RpcError && error.code === 'DEADLINE_EXCEEDED')) throw error
@@ -58,10 +60,4 @@ export function queryHandlers(clock: Clock, database: Database): Handlers<typeof
       timeoutMs: PING_MS_MAX,
     }),
   }
-}
-
-async function all(rows: AsyncIterable<string>): Promise<readonly string[]> {
-  const found: string[] = []
-  for await (const row of rows) found.push(row)
-  return found
 }

@@ -108,10 +108,7 @@ describe('a follower', () => {
   })
 
   test('installs a snapshot only after it is on disk and has been loaded', async () => {
-    let finish = () => {}
-    const isOnDisk = new Promise<void>((resolve) => {
-      finish = resolve
-    })
+    const { promise: isOnDisk, resolve: finish } = Promise.withResolvers<void>()
     const b = new SnapshotTransferFixture({ finish: () => isOnDisk })
     await b.receives('a', piece(7, 0, 'abc', true))
     expect(b.events, 'a snapshot may be loaded and installed only after `finish` has resolved').toEqual([])

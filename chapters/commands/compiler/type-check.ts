@@ -1,7 +1,7 @@
 /** Type-checks a reader's files with a TypeScript compiler in its own process, and formats the errors. */
 
 import { execFile } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -77,24 +77,20 @@ async function compile(root: string, options: TypeCheckOptions): Promise<string>
     files: files.map((file) => join(root, file)),
     include: [],
   }
-  const folder = mkdtempSync(join(tmpdir(), 'types-'))
-  try {
-    writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config))
-    return await new Promise((resolve, reject) => {
-      const threads = compiler === 'typescript-7' ? ['--singleThreaded'] : []
-      const args = [program, '--project', folder, '--pretty', 'false', ...threads]
-      const settings = { cwd: root, signal, env: { ...process.env, NODE_OPTIONS: '' } }
-      const child = execFile(process.execPath, args, settings, (error, stdout, stderr) => {
-        timer.stop()
-        if (error === null || stdout.includes('error TS')) resolve(stdout.replaceAll('\r\n', '\n'))
-        else if (error.killed) reject(new Error(`the compiler did not finish within ${TIMEOUT_MS / 1000} s`))
-        else reject(new Error(/^\w*Error: (.*)/m.exec(stderr)?.[1] ?? `the compiler exited with code ${error.code}`))
-      })
-      const timer = new AwakeTimer(TIMEOUT_MS, () => child.kill())
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'types-'))
+  writeFileSync(join(folder.path, 'tsconfig.json'), JSON.stringify(config))
+  return await new Promise((resolve, reject) => {
+    const threads = compiler === 'typescript-7' ? ['--singleThreaded'] : []
+    const args = [program, '--project', folder.path, '--pretty', 'false', ...threads]
+    const settings = { cwd: root, signal, env: { ...process.env, NODE_OPTIONS: '' } }
+    const child = execFile(process.execPath, args, settings, (error, stdout, stderr) => {
+      timer.stop()
+      if (error === null || stdout.includes('error TS')) resolve(stdout.replaceAll('\r\n', '\n'))
+      else if (error.killed) reject(new Error(`the compiler did not finish within ${TIMEOUT_MS / 1000} s`))
+      else reject(new Error(/^\w*Error: (.*)/m.exec(stderr)?.[1] ?? `the compiler exited with code ${error.code}`))
     })
-  } finally {
-    rmSync(folder, { recursive: true, force: true })
-  }
+    const timer = new AwakeTimer(TIMEOUT_MS, () => child.kill())
+  })
 }
 
 function packageFolder(root: string, name: string): string {

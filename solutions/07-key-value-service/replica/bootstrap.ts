@@ -77,10 +77,7 @@ async function negotiateDirectories(options: BootstrapOptions): Promise<Director
   const { id, members, founders = [...members.keys()], storageIdentity, sharedSettings, clock, onLog } = options
   const { directory } = storageIdentity
   const introductions = new Map<ServerId, HandshakeState>()
-  let settle: (directories: Directories) => void = () => {}
-  const settled = new Promise<Directories>((resolve) => {
-    settle = resolve
-  })
+  const { promise: settled, resolve: settle } = Promise.withResolvers<Directories>()
   const own = {
     directory,
     hasBegun: false,

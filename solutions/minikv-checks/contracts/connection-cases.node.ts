@@ -24,10 +24,7 @@ export const RESET: Ending = ['the client resets the connection', ({ client }) =
 
 /** Holds up a call of `respond` until the check opens it. */
 export function gate(): { readonly opened: Promise<void>; open(): void } {
-  let open = () => {}
-  const opened = new Promise<void>((resolve) => {
-    open = resolve
-  })
+  const { promise: opened, resolve: open } = Promise.withResolvers<void>()
   return { opened, open }
 }
 

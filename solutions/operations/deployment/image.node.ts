@@ -7,7 +7,7 @@
 
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { chmod, copyFile, mkdir, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises'
+import { chmod, copyFile, mkdir, mkdtempDisposable, readdir, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
@@ -35,17 +35,15 @@ export async function makeImage([folder = '', ...more]: readonly string[]): Prom
   if (process.platform !== 'linux')
     throw new UsageError('the image needs a Linux build of Node: run this on Linux or in WSL')
   if (existsSync(folder)) throw new UsageError(`${folder} already exists: choose another folder, or delete it`)
-  const stage = await mkdtemp(join(tmpdir(), 'quorum-image-'))
+  await using stage = await mkdtempDisposable(join(tmpdir(), 'quorum-image-'))
   try {
-    await writeSystem(join(stage, 'system'))
-    await writeProgram(join(stage, 'program'))
-    await normalizeModes(stage)
-    await pack(folder, stage)
+    await writeSystem(join(stage.path, 'system'))
+    await writeProgram(join(stage.path, 'program'))
+    await normalizeModes(stage.path)
+    await pack(folder, stage.path)
   } catch (error) {
     await rm(folder, { recursive: true, force: true })
     throw error
-  } finally {
-    await rm(stage, { recursive: true })
   }
   report(
     { folder },

@@ -119,10 +119,7 @@ export class Supervisor {
 
   /** Runs one incarnation of the actor. Each incarnation runs the program once. */
   #keep({ run }: ActorContext<Recipient<void>>): Receive<Recipient<void>> {
-    let onGone = () => {}
-    const gone = new Promise<void>((resolve) => {
-      onGone = resolve
-    })
+    const { promise: gone, resolve: onGone } = Promise.withResolvers<void>()
     run('program', (signal) => this.#run(signal).finally(onGone))
     return async (reply) => {
       this.#program?.stop()

@@ -1,7 +1,6 @@
 import { markAsUntransferable } from 'node:worker_threads'
 import { describe, expect, test } from 'vitest'
 import { CLOSED } from '#message-passing/channel'
-import type { Receiver } from '#message-passing/receiver'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import { RemoteError, WorkerFailed } from '#message-passing/worker/frames'
 import { WorkerThread } from '#message-passing/worker/worker.node'
@@ -9,17 +8,11 @@ import { observe } from '../../harness/observe.ts'
 
 const entry = (name: string) => new URL(`../workers/${name}.ts`, import.meta.url)
 
-async function all<T>(results: Receiver<T>): Promise<T[]> {
-  const received: T[] = []
-  for await (const result of results) received.push(result)
-  return received
-}
-
 describe('messages', () => {
   test('numbers, strings and objects come back in the order in which they were sent', async () => {
     await using worker = new WorkerThread<unknown, unknown>(new VirtualClock(), entry('echo'), { capacity: 16 })
     const jobs = Array.from({ length: 2_000 }, (_, n) => (n % 3 === 0 ? { n } : n % 3 === 1 ? `${n}` : n))
-    const received = all(worker.results)
+    const received = Array.fromAsync(worker.results)
     for (const job of jobs) await worker.jobs.send(job)
     worker.jobs.close()
     expect(await received).toEqual(jobs)
@@ -74,7 +67,7 @@ describe('messages', () => {
 
   test('the worker cannot send more than the main thread has room for', async () => {
     await using worker = new WorkerThread<never, number>(new VirtualClock(), entry('eager'), { capacity: 4 })
-    expect(await all(worker.results), 'four sends fit, and the fifth must wait').toEqual([0, 1, 2, 3, -4])
+    expect(await Array.fromAsync(worker.results), 'four sends fit, and the fifth must wait').toEqual([0, 1, 2, 3, -4])
     await worker.join()
   })
 })
@@ -88,7 +81,7 @@ describe('cancelling', () => {
     expect(await worker.results.receive()).toBe('ready')
     const reason = new Error('deploying')
     controller.abort(reason)
-    expect(await all(worker.results)).toEqual(new Array(2).fill('a task ended: Error, deploying'))
+    expect(await Array.fromAsync(worker.results)).toEqual(new Array(2).fill('a task ended: Error, deploying'))
     await expect(worker.join(), 'a cancelled worker has not done its work').rejects.toBe(reason)
     expect(clock.pending, 'no timer is left').toBe(0)
   })

@@ -18,10 +18,7 @@ async function play(
 ): Promise<void> {
   const simulation = new Simulation<Segment>({ seed: 1, ...SEGMENT_OPTIONS })
   const servers: SimulatedTransport[] = []
-  let finish = () => {}
-  const finished = new Promise<void>((resolve) => {
-    finish = resolve
-  })
+  const { promise: finished, resolve: finish } = Promise.withResolvers<void>()
   simulation.host('server', (host) => {
     servers.push(new SimulatedTransport(host))
     return finished

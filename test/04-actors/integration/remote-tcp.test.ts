@@ -16,10 +16,7 @@ test('messages arrive in order over TCP, and a watcher is notified when the acto
   const transport = new TcpTransport()
   const system = new ActorSystem({ clock, onFailure: ({ error }) => expect.fail(String(error)) })
   const counts: number[] = []
-  let arrived = () => {}
-  const allArrived = new Promise<void>((resolve) => {
-    arrived = resolve
-  })
+  const { promise: allArrived, resolve: arrived } = Promise.withResolvers<void>()
   const orders = system.spawn<{ readonly count: number }>('orders', () => ({ count }) => {
     counts.push(count)
     if (counts.length === 100) arrived()

@@ -51,10 +51,7 @@ export async function startNodes(shards = 1, sign?: Sign, changes?: readonly Cha
       shards,
       ...(ca && { tls: join(folder, 'tls', id) }),
     })
-    let onEnd = (_: ProgramExit) => {}
-    const ended = new Promise<ProgramExit>((resolve) => {
-      onEnd = resolve
-    })
+    const { promise: ended, resolve: onEnd } = Promise.withResolvers<ProgramExit>()
     const running = startProcess({ args: [...V8_FLAGS, file, ...flags], onMessage: () => {}, onEnd })
     return { running, ended }
   })

@@ -22,12 +22,6 @@ const withNode = (program: (kv: quorum.Client, sim: Sim) => Promise<void>) => ()
     (sim) => sim.kv('db', { nodes: 1 }),
   )
 
-async function collect<T>(items: AsyncIterable<T>): Promise<T[]> {
-  const all: T[] = []
-  for await (const item of items) all.push(item)
-  return all
-}
-
 describe('keys', () => {
   test(
     'any bytes work in keys, values, prefixes and changes',
@@ -41,8 +35,8 @@ describe('keys', () => {
         undefined,
         { ...exact, revision },
       ])
-      expect(await collect(kv.scan(key))).toMatchObject([exact])
-      expect(await collect(kv.scan('', { from: 'b' }))).toMatchObject([exact])
+      expect(await Array.fromAsync(kv.scan(key))).toMatchObject([exact])
+      expect(await Array.fromAsync(kv.scan('', { from: 'b' }))).toMatchObject([exact])
       expect((await kv.watch(key, { after }).next()).value).toMatchObject({ revision, changes: [exact] })
     }),
   )
@@ -96,7 +90,7 @@ describe('keys', () => {
     'a scan continues beyond its first page',
     withNode(async (kv) => {
       for (const key of 'abc') await kv.set(`big:${key}`, 'x'.repeat(600_000))
-      expect((await collect(kv.scan('big:'))).map(({ key }) => key)).toEqual(['big:a', 'big:b', 'big:c'])
+      expect((await Array.fromAsync(kv.scan('big:'))).map(({ key }) => key)).toEqual(['big:a', 'big:b', 'big:c'])
     }),
   )
 })
@@ -223,7 +217,7 @@ describe('a saga', () => {
       ]).toEqual([6, 1, 2])
       expect(Number(calls[1]?.[1]) - Number(calls[0]?.[1])).toBeCloseTo(200, -2)
       const cause = { step: 'charge', reason: expect.stringContaining('attempt 3') }
-      expect(await collect(quorum.listSagas(kv, { prefix: 'a:' }))).toMatchObject([{ id: 'a:1', cause }])
+      expect(await Array.fromAsync(quorum.listSagas(kv, { prefix: 'a:' }))).toMatchObject([{ id: 'a:1', cause }])
       expect((await kv.list('')).entries.map(({ key }) => key)).toEqual(['saga:a:1', 'saga:b:1'])
     }),
   )
@@ -259,7 +253,10 @@ describe('a saga', () => {
       const first = quorum.saga(kv, 'order', steps).then(() => quorum.forgetSaga(kv, 'order'))
       await setTimeout(100)
       expect([await quorum.saga(await connect(), 'order', steps), await first, runs]).toEqual(['completed', true, 1])
-      expect([await quorum.sagaStatus(kv, 'order'), await collect(quorum.listSagas(kv))]).toEqual([undefined, []])
+      expect([await quorum.sagaStatus(kv, 'order'), await Array.fromAsync(quorum.listSagas(kv))]).toEqual([
+        undefined,
+        [],
+      ])
       expect([await quorum.saga(kv, 'order', steps), runs]).toEqual(['completed', 2])
     }),
   )

@@ -53,10 +53,7 @@ test('the message names the disk and says what to do', async () => {
 })
 
 test('a write that runs out of space is not acknowledged, and a restart recovers all acknowledged writes', async () => {
-  let fail: (error: unknown) => void = never
-  const failed = new Promise((resolve) => {
-    fail = resolve
-  })
+  const { promise: failed, resolve: fail } = Promise.withResolvers()
   const { disks, folders, storage } = await opened(fail)
   await append(storage, 1, 'kept')
   folders.room = 20 // enough for only the start of a record
@@ -100,14 +97,8 @@ test('a snapshot that runs out of space is abandoned and retried later, and the 
   const { disks, folders, storage } = await opened()
   const store = new Store()
   const value = fromText('x'.repeat(1_000))
-  let onFull = () => {}
-  const full = new Promise<void>((resolve) => {
-    onFull = resolve
-  })
-  let onTaken: (index: number) => void = () => {}
-  const taken = new Promise<number>((resolve) => {
-    onTaken = resolve
-  })
+  const { promise: full, resolve: onFull } = Promise.withResolvers<void>()
+  const { promise: taken, resolve: onTaken } = Promise.withResolvers<number>()
   const snapshots = new Snapshots({ storage, logBytesMin: 8_000, onFatal: never, onFull }, setImmediate)
   let index = 0
   const write = async (count: number) => {

@@ -10,10 +10,7 @@ import { formatAddress } from '#networking/transport'
 import { serveNode } from './served-node.ts'
 
 test('a node that is asked to stop rejects requests at once, and stays alive while it transfers its leadership', async () => {
-  let transfer = () => {}
-  const transferred = new Promise<void>((resolve) => {
-    transfer = resolve
-  })
+  const { promise: transferred, resolve: transfer } = Promise.withResolvers<void>()
   const { ask, stop } = await serveNode({ backend: { handOver: () => transferred } })
   const statuses = () =>
     Promise.all(['/health', '/ready', '/keys'].map(async (path) => (await ask(`GET ${path}`)).status))

@@ -31,8 +31,7 @@ function replica(logBytesMin = Infinity, isAwaited = true) {
   const members = new Members(peers as unknown as Peers, undefined, () => {}) // it calls nothing else
   const answers: Answer[] = []
   const onFatal = (error: unknown) => expect.fail(`${error}`)
-  let onFinished: (snapshot: Snapshot) => void
-  const snapshot = new Promise<Snapshot>((resolve) => (onFinished = resolve))
+  const { promise: snapshot, resolve: onFinished } = Promise.withResolvers<Snapshot>()
   const draft: CompactingStorage['draft'] = async (start) => {
     const own = await (await CompactingStorage.open(new SimulatedFolders().open(), { onFatal })).draft(start)
     const { finish } = own

@@ -1,6 +1,15 @@
 /** `npm run minikv export FOLDER` writes the reader's service as a project that needs nothing from the book. */
 
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve, sep } from 'node:path'
 import { writeWorkers } from '#minikv-checks/check.node'
@@ -102,13 +111,9 @@ To run the checks, use npm test`
 /** Returns the folder with the files that were replaced, if there were any. */
 async function writeOrRefresh(root: string, step: Step, target: string): Promise<string | undefined> {
   if (!isExported(target)) return writeProject(root, join(root, MINE), step, target).then(() => undefined)
-  const fresh = mkdtempSync(join(tmpdir(), 'minikv-export-'))
-  try {
-    await writeProject(root, join(root, MINE), step, fresh)
-    return refreshProject(fresh, target)
-  } finally {
-    rmSync(fresh, { recursive: true, force: true })
-  }
+  using fresh = mkdtempDisposableSync(join(tmpdir(), 'minikv-export-'))
+  await writeProject(root, join(root, MINE), step, fresh.path)
+  return refreshProject(fresh.path, target)
 }
 
 function requireUsable(target: string, name: string): void {

@@ -17,9 +17,9 @@ const STARTS_MAX = 64
 export function findCycle<T>(edges: readonly Edge<T>[], isSpecial?: (label: T) => boolean): T[] | undefined {
   const component = componentsOf(edges)
   const cyclic = edges.filter(({ from, to }) => component.get(from) === component.get(to))
-  const outgoing = groupBy(
+  const outgoing = Map.groupBy(
     cyclic.filter(({ label }) => !isSpecial?.(label)),
-    'from',
+    ({ from }) => from,
   )
   let shortest: T[] | undefined
   for (const start of cyclic.filter(({ label }) => isSpecial?.(label) ?? true).slice(0, STARTS_MAX)) {
@@ -30,16 +30,6 @@ export function findCycle<T>(edges: readonly Edge<T>[], isSpecial?: (label: T) =
 }
 
 type Adjacency<T> = ReadonlyMap<number, readonly Edge<T>[]>
-
-function groupBy<T>(edges: readonly Edge<T>[], end: 'from' | 'to'): Adjacency<T> {
-  const groups = new Map<number, Edge<T>[]>()
-  for (const edge of edges) {
-    const group = groups.get(edge[end])
-    if (group === undefined) groups.set(edge[end], [edge])
-    else group.push(edge)
-  }
-  return groups
-}
 
 /** Breadth-first search. A `Map` also iterates over the entries that are added meanwhile, so it serves as the queue. */
 function shortestPath<T>(outgoing: Adjacency<T>, source: number, target: number): T[] | undefined {
@@ -56,7 +46,7 @@ function shortestPath<T>(outgoing: Adjacency<T>, source: number, target: number)
 
 /** Maps each vertex to its strongly connected component, by Kosaraju's algorithm, without recursion. */
 function componentsOf<T>(edges: readonly Edge<T>[]): ReadonlyMap<number, number> {
-  const outgoing = groupBy(edges, 'from')
+  const outgoing = Map.groupBy(edges, ({ from }) => from)
   const visited = new Set<number>()
   const finished: number[] = []
   for (const root of outgoing.keys()) {
@@ -74,7 +64,7 @@ function componentsOf<T>(edges: readonly Edge<T>[]): ReadonlyMap<number, number>
       }
     }
   }
-  const incoming = groupBy(edges, 'to')
+  const incoming = Map.groupBy(edges, ({ to }) => to)
   const component = new Map<number, number>()
   for (const root of finished.reverse()) {
     const members = [root]

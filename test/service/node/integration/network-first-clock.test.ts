@@ -20,10 +20,7 @@ test('a timer that comes due while the event loop is blocked fires after pending
 async function orderOn(clock: Clock): Promise<readonly string[]> {
   const transport = new TcpTransport()
   const order: string[] = []
-  let finish = () => {}
-  const both = new Promise<void>((resolve) => {
-    finish = resolve
-  })
+  const { promise: both, resolve: finish } = Promise.withResolvers<void>()
   const record = (what: string) => {
     if (order.push(what) === 2) finish()
   }

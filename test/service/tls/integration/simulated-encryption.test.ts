@@ -30,10 +30,7 @@ async function play(script: (scene: TransportFixture) => Promise<void>, ofClient
     return (inner) => new EncryptedTransport(inner, () => own)
   })
   const servers: Transport[] = []
-  let finish = () => {}
-  const finished = new Promise<void>((resolve) => {
-    finish = resolve
-  })
+  const { promise: finished, resolve: finish } = Promise.withResolvers<void>()
   simulation.host('server', (host) => {
     const inner = new SimulatedTransport(host)
     servers.push(atServer?.(inner) ?? inner)
