@@ -1,11 +1,10 @@
 /**
  * Logarithm and exponential functions that return identical bits on every platform.
  *
- * The language allows `Math.log`, `Math.exp`, `Math.cos` and `**` to differ in the last digit between engines. Node 20
- * and Node 24 give different results for `**`, and Node and Chromium give different results for all four. In a
- * simulation, the last digit can decide which message arrives first, and the runs diverge from there. IEEE 754
- * specifies addition, multiplication, division and square root to the last bit, so functions built from them are
- * portable.
+ * The language allows `Math.log`, `Math.exp`, `Math.cos` and `**` to differ in the last digit between engines, and
+ * between versions of one engine. In a simulation, the last digit can decide which message arrives first, and the runs
+ * diverge from there. IEEE 754 specifies addition, multiplication, division and square root to the last bit, so
+ * functions built from them are portable.
  */
 
 /**

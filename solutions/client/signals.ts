@@ -1,9 +1,8 @@
 /** Combines the signals of a call. */
 
 /**
- * Like `AbortSignal.any`, with two differences. The result keeps its sources alive: on Node 20, the garbage collector
- * would otherwise remove an `AbortSignal.timeout` before it fires. And whenever the result is asked whether it has
- * aborted, it first calls `poll` and asks its sources. A deadline then counts even if its timer has had no turn yet.
+ * Like `AbortSignal.any`, but whenever the result is asked whether it has aborted, it first calls `poll` and asks its
+ * sources. A deadline then counts even if its timer has had no turn yet.
  */
 export function combineSignals(sources: readonly AbortSignal[], poll: () => void = () => {}): AbortSignal {
   const signal = AbortSignal.any([...sources])

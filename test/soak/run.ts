@@ -79,25 +79,21 @@ async function runChecks(root: string, files: readonly string[], only?: string):
       process.stderr.write(`${check.violation === undefined ? 'passed' : 'FAILED'}  ${check.file}: ${check.name}\n`)
     },
   }
-  const vitest = await createVitest(
-    'test',
-    {
-      root,
-      config: false,
-      include: [...files],
-      reporters: [reporter],
-      setupFiles: ['test/soak/meter.ts', 'chapters/commands/exercise-runner/replays.ts'],
-      strictTags: false, // `vitest-projects.ts` defines them
-      pool: 'forks',
-      maxWorkers: availableParallelism(),
-      testTimeout: CHECK_TIME_MS_MAX,
-      sequence: { sequencer: PageOrder },
-      watch: false,
-      update: 'none',
-      ...(only === undefined ? {} : { testNamePattern: only }),
-    },
-    { oxc: { target: 'node20' } },
-  )
+  const vitest = await createVitest('test', {
+    root,
+    config: false,
+    include: [...files],
+    reporters: [reporter],
+    setupFiles: ['test/soak/meter.ts', 'chapters/commands/exercise-runner/replays.ts'],
+    strictTags: false, // `vitest-projects.ts` defines them
+    pool: 'forks',
+    maxWorkers: availableParallelism(),
+    testTimeout: CHECK_TIME_MS_MAX,
+    sequence: { sequencer: PageOrder },
+    watch: false,
+    update: 'none',
+    ...(only === undefined ? {} : { testNamePattern: only }),
+  })
   try {
     const { unhandledErrors, testModules } = await vitest.start()
     const errors = [...unhandledErrors, ...testModules.flatMap((module) => [...module.errors()])]

@@ -1,6 +1,6 @@
 /**
- * Adapts the commands in printed text to the platform's shells. With Node 20's npm, PowerShell consumes a bare
- * `--`. It passes on a quoted `"--"`, as does every other Windows shell.
+ * Adapts the commands in printed text to the platform's shells. PowerShell can consume a bare `--` before npm
+ * receives it. It passes on a quoted `"--"`, as does every other Windows shell.
  */
 
 /** On Windows, turns `npm run learn -- --all` into `npm run learn "--" --all`. Elsewhere, returns `text` unchanged. */

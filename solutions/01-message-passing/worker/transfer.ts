@@ -43,9 +43,7 @@ export function ownBuffers(message: unknown): readonly ArrayBuffer[] {
 
 /**
  * Returns `value` if it is an `ArrayBuffer`, or the underlying buffer if `value` is a view that covers that buffer
- * completely. An empty buffer is never returned, because it may already be detached. Sending a detached buffer should
- * fail, but Node 20 would transfer it without an error. A buffer that is not returned gets copied instead, and copying
- * a detached buffer does throw.
+ * completely. An empty buffer is never returned, because it costs nothing to copy, and the sender can then reuse it.
  */
 function ownBuffer(value: unknown): ArrayBuffer | undefined {
   const buffer = ArrayBuffer.isView(value) ? value.buffer : value

@@ -8,8 +8,8 @@ const RUNS_READER_MODULES = /^(?:$|…|(?:add-node|remove-node|restart|renew|loa
 
 /**
  * Formats a command for this installation: `commandHint('add-node', '--leases')`. npm needs `--` before flags. On
- * Windows the `--` is quoted, because PowerShell removes an unquoted `--` when it runs the npm version that ships with
- * Node 20. In a process that runs the reader's modules, the command keeps `mine`.
+ * Windows the `--` is quoted, because PowerShell can remove an unquoted `--`. In a process that runs the reader's
+ * modules, the command keeps `mine`.
  */
 export function commandHint(words = '', flags = '', platform: string = process.platform): string {
   const dashes = platform === 'win32' ? '"--"' : '--'

@@ -8,7 +8,7 @@ export type Flags = Readonly<Partial<Record<string, string>>>
 
 /**
  * Recovers the flags that npm consumed because no `--` preceded them, and returns them in the form `['--port=7000']`.
- * npm also consumes flags when PowerShell removes the `--`, as it does with the npm version that ships with Node 20.
+ * npm also consumes flags when PowerShell removes the `--`.
  * Throws a `UsageError` if the value cannot be recovered, as in `--port 7000`, where npm passes `7000` on as an
  * argument.
  */

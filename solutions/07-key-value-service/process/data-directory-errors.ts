@@ -48,7 +48,7 @@ const DESCRIPTIONS: ReadonlyMap<string, string> = new Map([
   ['EACCES', 'permission denied'],
   ['EDQUOT', 'the disk quota of this user is exhausted'],
   ['EEXIST', 'expected a directory, but found a file'],
-  ['ENOENT', 'a directory cannot be created there'], // Node 20 also reports a read-only disk this way.
+  ['ENOENT', 'a directory cannot be created there'],
   ['ENOSPC', 'the disk is full'],
   ['ENOTDIR', 'expected a directory, but found a file'],
   ['EPERM', 'permission denied'],

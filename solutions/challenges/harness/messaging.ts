@@ -68,7 +68,7 @@ export class MessagingNode implements Node {
 
   readonly rpc = <T extends object>(to: string, body: Body, timeoutMs: number = RPC_TIMEOUT_MS): Promise<T> => {
     const id = this.#nextMessageId++
-    this.#platform.send(to, merge(withoutIds(requireBody(body)), { msg_id: id }))
+    this.#platform.send(to, { ...withoutIds(requireBody(body)), msg_id: id })
     const call = this.#platform.tracesCalls ? new Error('rpc') : undefined
     const reply = new Promise<T>((resolve, reject) => {
       const cancel = this.clock.schedule(timeoutMs, () => {
@@ -136,14 +136,14 @@ export class MessagingNode implements Node {
       },
       (error) => {
         if (error instanceof RpcError)
-          this.#reply(from, id, merge(error.fields, { code: error.code, text: error.message }), 'error')
+          this.#reply(from, id, { ...error.fields, code: error.code, text: error.message }, 'error')
         else this.#platform.fail(error)
       },
     )
   }
 
   #reply(to: string, id: unknown, fields: Fields, type: string): void {
-    if (id !== undefined) this.#platform.send(to, merge(fields, { type, in_reply_to: id }))
+    if (id !== undefined) this.#platform.send(to, { ...fields, type, in_reply_to: id })
   }
 }
 
@@ -167,11 +167,6 @@ function withoutIds(body: Body): Body {
   if (body.msg_id === undefined && body.in_reply_to === undefined) return body
   const { msg_id: _id, in_reply_to: _to, ...fields } = body
   return fields
-}
-
-/** Equals `{ ...fields, ...more }`, which is slow in Node 20 when it adds a field. */
-function merge<A extends object, B extends object>(fields: A, more: B): A & B {
-  return Object.assign({}, fields, more)
 }
 
 function requireBody(body: Body): Body {

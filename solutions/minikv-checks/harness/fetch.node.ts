@@ -7,24 +7,13 @@ import { interception } from '#sim/intercept/interception.node'
 
 /** Loads Node's `fetch`. Call it once, outside the simulated hosts, before a program uses it. */
 export function enableFetch(): void {
-  // Node 20 compiles its HTTP parser in the background. The first run would not wait for that, and differ from a rerun.
-  Object.assign(WebAssembly, {
-    compile: async (bytes: BufferSource) => new WebAssembly.Module(bytes),
-    instantiate: async (source: WebAssembly.Module | BufferSource, imports?: WebAssembly.Imports) => {
-      if (source instanceof WebAssembly.Module) return new WebAssembly.Instance(source, imports)
-      const module = new WebAssembly.Module(source)
-      return { module, instance: new WebAssembly.Instance(module, imports) }
-    },
-  })
   void new Headers()
   interception.adoptDispatchers()
 }
 
 /** Creates a pool of the class that Node's own has. The simulator calls it with `new`. */
 export function Agent(): object {
-  const [newer, older] = [2, 1].map((version) =>
-    Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`)),
-  )
-  const Pool = outsideHosts(() => (newer ?? older).constructor)
+  const dispatcher = Reflect.get(globalThis, Symbol.for('undici.globalDispatcher.2'))
+  const Pool = outsideHosts(() => dispatcher.constructor)
   return new Pool()
 }

@@ -39,7 +39,7 @@ export async function runProgram({ entry, argument = '', edits = [], profiles }:
   }
   await esbuild.build({
     ...{ absWorkingDir: root, entryPoints: [entry], outfile: BUNDLE, plugins: [{ name: 'lesson', setup }] },
-    ...{ bundle: true, platform: 'node', format: 'esm', target: 'node20', packages: 'external' },
+    ...{ bundle: true, platform: 'node', format: 'esm', target: 'node26', packages: 'external' },
   })
   const flags = ['--expose-gc', ...(profiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profiles}`])]
   const { stdout } = await promisify(execFile)(process.execPath, [...flags, BUNDLE, argument], { cwd: root })

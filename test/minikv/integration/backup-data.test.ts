@@ -220,7 +220,7 @@ test('a killed process that its parent never reaps no longer uses the data', asy
   expect(usersOf(root, 'minikv')).toEqual([])
 })
 
-test('a backup with a dangling link can be resumed, although cpSync rejects such a link from Node 22 on', (context) => {
+test('a backup with a dangling link can be resumed', (context) => {
   notOnWindows(context, 'has no symbolic links')
   const root = startedAt('1a.2')
   const link = join(root, 'chapters/minikv/notes.md')

@@ -86,7 +86,7 @@ export function copyProgram(from: string, to: string): void {
   for (const path of pathsWithPosition(from)) {
     const [source, target] = [join(from, path), join(to, path)]
     fs.mkdirSync(dirname(target), { recursive: true })
-    // From Node 22 on, `cpSync` throws if its source is a dangling link.
+    // A link is copied as it is, even if it is relative or dangling.
     if (fs.lstatSync(source).isSymbolicLink()) fs.symlinkSync(fs.readlinkSync(source), target)
     else fs.cpSync(source, target)
   }

@@ -21,7 +21,7 @@ export function sizingRule(quotaBytes: number, shards = 1): number {
 /** The hard limit is higher than the rule, because `ulimit -d` also counts memory that V8 reserves and never uses. */
 const RESERVED_BYTES = 512 * MIB
 
-/** Returns how much more an empty Node process reserves than it uses: almost nothing on Node 20, 512 MiB on Node 26. */
+/** Returns how much more an empty Node process reserves than it uses, which is about 512 MiB. */
 function reservedAtStartBytes(): number {
   const status = execFileSync(process.execPath, ['-p', 'fs.readFileSync("/proc/self/status", "latin1")']).toString()
   const kibibytes = (field: string) => Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)?.[1])
