@@ -2,6 +2,7 @@
  * `npx tsx test/show.ts five-senders` runs an example program from a page, and prints its output. With `-C mine-1.1`
  * after `tsx`, it uses your file for that exercise. Time is simulated, so the program never waits.
  */
+import '../chapters/commands/require-node.mjs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { CommandLineError, readCommand, runMain } from '../chapters/commands/command-line.ts'

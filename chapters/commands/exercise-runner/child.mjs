@@ -4,7 +4,9 @@
  *
  * This file is JavaScript because it runs before the TypeScript loader.
  */
-import { describeLoadError } from '../install.mjs'
+import { describeLoadError, requireCurrentPackages } from '../install.mjs'
+
+requireCurrentPackages(process.cwd()) // the command that starts this process may have been running since before an update
 
 await import('vitest/node').catch((error) => {
   console.error(describeLoadError(error, process.cwd()) ?? error)

@@ -5,6 +5,7 @@
  * immediately. `process/exit-codes` lists the exit codes.
  */
 
+import '#key-value-service/process/require-node.node'
 import { UsageError } from '#key-value-service/address'
 import { atMostOne, type Provided } from '#key-value-service/config/conflicts'
 import { ConfigLoader } from '#key-value-service/config/load-config.node'

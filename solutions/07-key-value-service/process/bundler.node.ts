@@ -1,4 +1,4 @@
-/** Compiles a TypeScript module and its imports into one piece of JavaScript, which Node 20 can run without `tsx`. */
+/** Compiles a TypeScript module and its imports into one piece of JavaScript, which Node can run without `tsx`. */
 
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
@@ -30,7 +30,7 @@ export function bundled(file: string, { folder, isSilent = false, constants = {}
     write: false,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     banner: { js: REQUIRE },
     define: {
       BUNDLED_VERSION: JSON.stringify(packageVersion()),

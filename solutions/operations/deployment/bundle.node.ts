@@ -1,6 +1,6 @@
 /**
- * Bundles a node's program into one piece of JavaScript. Node 20 cannot run TypeScript, and `tsx` takes several times
- * as long to start as Node itself. So the process that starts the nodes compiles the program once for all of them.
+ * Bundles a node's program into one piece of JavaScript. A host then needs only Node, and a node starts without `tsx`,
+ * which takes several times as long to start as Node itself. The process that starts the nodes compiles the program once for all of them.
  */
 
 import { createHash } from 'node:crypto'

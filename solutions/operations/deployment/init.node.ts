@@ -252,7 +252,7 @@ function formatSummary(folder: string, added: readonly Member[], founders: reado
   if (added.length === 0) return `${folder} already has a folder for each of these hosts, so nothing was changed`
   const width = Math.max(...added.map(({ id }) => join(folder, id).length))
   const rows = added.map(({ id, forPeers }) => `  ${join(folder, id).padEnd(width)}  for ${forPeers.host}`)
-  const next = `Copy each folder to its host, and start the node there with Node 20.19+, 22.9+ or 23.1+: node ${added[0]?.id}/${PROGRAM_FILE}`
+  const next = `Copy each folder to its host, and start the node there with Node 26 or later: node ${added[0]?.id}/${PROGRAM_FILE}`
   const joins = added
     .filter(({ id }) => !founders.includes(id))
     .map(({ id }) => `  ${commandHint(`join ${join(folder, id)}`, `--as ${join(folder, 'operator')}`)}`)

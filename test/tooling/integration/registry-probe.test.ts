@@ -23,7 +23,13 @@ function freshCopy({ onTestFinished }: TestContext): { book: string; respond: Re
     mkdirSync(dirname(join(book, path)), { recursive: true })
     writeFileSync(join(book, path), JSON.stringify(content))
   }
-  for (const file of ['launch.mjs', 'install.mjs', 'registry-probe.mjs', 'terminal/stop-with-shell.mjs'])
+  for (const file of [
+    'launch.mjs',
+    'install.mjs',
+    'require-node.mjs',
+    'registry-probe.mjs',
+    'terminal/stop-with-shell.mjs',
+  ])
     cpSync(join(root, 'chapters/commands', file), join(book, 'chapters/commands', file))
   write('package/package.json', { name: 'a', version: '1.0.0' })
   execFileSync('tar', ['-czf', 'a.tgz', 'package'], { cwd: book })
