@@ -9,7 +9,8 @@ export type LoggedMembership = { index: number; membership: Membership }
 
 /** The next membership, or the reason why the change makes no sense. */
 export type Outcome =
-  { type: 'valid'; membership: Membership } | { type: 'invalid'; reason: string }
+  | { type: 'valid'; membership: Membership }
+  | { type: 'invalid'; reason: string }
 
 /** The ID is kept among the removed ones, so that no later node can take it. */
 export function withoutMember({ members, removed }: Membership, id: string): Outcome {

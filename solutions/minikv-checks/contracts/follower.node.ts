@@ -166,6 +166,9 @@ export const FOLLOWER_CONTRACTS: readonly Contract[] = [
       if (!isInOrder && !hasReached(probe.position, '5b.4')) continue
       if (previous > agreed || (agreed < own.length && !hasReached(probe.position, '5b.5'))) continue
       const { log, reply } = deliver(probe, follower, each)
+      // From 5b.4 on, later contracts report these mistakes, of which a wrong index or commit index is only the effect.
+      const isRejectedOrUnstored = reply.accepted === false || !log.startsWith(leader, end)
+      if (isRejectedOrUnstored && hasReached(probe.position, '5b.4')) continue
       if (isInOrder || reply.accepted)
         namesEnd(
           reply.index === end,

@@ -186,6 +186,15 @@ test('the report of a follower that drops an entry names it', async () => {
   expect((await checkAlone('5b.5', 'follower.ts', text))?.violation?.actual).toMatch(/; it dropped entry 2\.$/)
 })
 
+test.for<[string, string, string, Edit]>([
+  ['never stores an entry', 'ownIndex', '5b.5', ['!== entry.term', '!== append.previousTerm']],
+  ['rejects an append that fits', 'acceptsLate', '5b.4', ['> log.lastIndex) return', '>= log.lastIndex) return']],
+])('a follower that %s breaks %s, and no clause of 5b.3', async ([, clause, position, edit]) => {
+  const text = planted('follower.ts', edit, ours(position, 'follower.ts'))
+  expect((await checkAlone('5b.3', 'follower.ts', text, position))?.violation?.clause).toBeUndefined()
+  expect((await checkAlone('5b.4', 'follower.ts', text, position))?.violation?.clause).toBe(clause)
+})
+
 describe('a stub', { timeout: 120_000 }, () => {
   const appended = withStubs('election.ts', ours('5a.4', 'election.ts'), ours('5a.5', 'election.ts'), ['acceptTerm'])
 
