@@ -71,11 +71,15 @@ test('the text that was checked is kept, even if an edit was saved before the ve
   onTestFinished(() => runner.close())
   const mine = 'chapters/01-message-passing/channel.ts'
   const solution = clone.read('solutions/01-message-passing/channel.ts')
-  clone.write(mine, solution)
+  // The file saves the edit itself, which is certain to be after it has loaded and before the run ends.
+  const checked = `${solution}
+process.getBuiltinModule('node:fs').writeFileSync(import.meta.filename, ${JSON.stringify(BROKEN)})
+`
+  clone.write(mine, checked)
   const report = await runner.check(findExercise(readBook(clone.root), '1.1'))
-  clone.write(mine, BROKEN)
+  expect(clone.read(mine)).toBe(BROKEN)
   recordProgress(clone.root, report)
-  expect(passedVersions(mine, clone.root)).toMatchObject([{ text: solution }])
+  expect(passedVersions(mine, clone.root)).toMatchObject([{ text: checked }])
 })
 
 test('a small edit that passes replaces the text that passed, with the line endings of the editor', () => {
