@@ -12,6 +12,8 @@ import { temporaryFolder } from '../../harness/temporary-folder.ts'
 
 const COLUMNS_MAX = 88
 const COMPILER_ERROR = /^([^/\n]+)\/([\w-]+\.ts)\((\d+),\d+\): error (TS\d+): (.*(?:\n .*)*)/gm
+/** The formatter joins a short union on one line. The listings keep a line for each case, as they do for long unions. */
+const JOINED_UNION = /=\n {2}(\{.*\}) \| (\{.*\})$/gm
 
 const SETTINGS = {
   'tsconfig.json': {
@@ -99,7 +101,7 @@ function formatErrors(folder: string, versions: readonly Version[]): readonly Fi
     // Only a file's first syntax error is reported, because it usually causes the others.
     const [, , line, text] = syntaxErrors.find(([, file]) => file?.replaceAll('\\', '/').endsWith(path)) ?? []
     if (line !== undefined) return [{ version, index: Number(line) - 1, kind: 'syntax', message: `syntax: ${text}` }]
-    return differences(version, readText(join(folder, path)))
+    return differences(version, readText(join(folder, path)).replaceAll(JOINED_UNION, '=\n  | $1\n  | $2'))
   })
 }
 
