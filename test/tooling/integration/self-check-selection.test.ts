@@ -42,6 +42,7 @@ const EXERCISE_WAYS: readonly Way[] = [
   { args: ['run', '-t', 'Varints zigzag'], untouched: [0, NONE_BEGUN] },
   { args: ['run', '-u'], untouched: [0, NONE_BEGUN] },
   { args: ['run', '--changed'], untouched: [0, OURS] },
+  { args: ['run', '--since-last-run'], inGate: 'regressed', untouched: [0, NONE_BEGUN] },
   { args: ['related', 'varint.ts', '--run'], cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
   {
     args: ['run', `${MINE}/own.test.ts`],
