@@ -50,7 +50,6 @@ export function compilerModule({ minify }: { readonly minify: boolean }): string
 export function readLibrary(root: string): Library {
   const { lib = [], ...options } = readOptions(root)
   const names = new Set([...lib.filter((name) => !name.startsWith('lib.dom.')), 'lib.webworker.d.ts'])
-  names.add('lib.webworker.iterable.d.ts')
   const files: Record<string, string> = { [`${LIBRARY_FOLDER}node.d.ts`]: NODE_DECLARATIONS }
   for (const name of names) {
     const text = readText(join(dirname(COMPILER_PATH), name))

@@ -20,6 +20,7 @@ import {
 import { readText } from '../../../chapters/commands/files/text-file.ts'
 import { taggedParts } from '../../../chapters/commands/reader-files/stub.ts'
 import { gateRuns } from '../../harness/exhaustive.ts'
+import { RECENT_BUILT_INS } from './recent-built-ins.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const book = readBookSources(root)
@@ -52,6 +53,25 @@ test('the editor reports no error in any reference solution, but finds a planted
   project.update(`/${path}`, "import { Queue } from '#message-passing/queue'\nconst size: string = new Queue().size")
   expect(errorsIn(path)).toEqual([`${path}: Type 'number' is not assignable to type 'string'.`])
 })
+
+test.each([
+  ['a browser', () => readLibrary(root)],
+  ['Node', () => readNodeLibrary(root, [])],
+])(
+  'the editor of code for %s knows recent built-ins',
+  (_, read) => {
+    const text = `export const recent = ${RECENT_BUILT_INS}\nexport const wrong: string = 1`
+    const project = new Project(ts, {
+      library: read(),
+      book,
+      stubs: [{ path: 'a.ts', reference: '', text, parts: [] }],
+    })
+    expect(diagnostics(project, '/a.ts')).toMatchObject([
+      { message: "Type 'number' is not assignable to type 'string'." },
+    ])
+  },
+  120_000,
+)
 
 gateRuns().each([
   ['3.9', "import Type from 'express'\nimport { WebSocket } from 'ws'\nnew WebSocket('')"],

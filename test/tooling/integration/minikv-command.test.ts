@@ -23,6 +23,7 @@ import { TemporaryClone } from '../../harness/temporary-clone.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../harness/windows.ts'
 import { freePort } from '../../service/cluster-command.ts'
+import { RECENT_BUILT_INS } from './recent-built-ins.ts'
 
 const book = join(import.meta.dirname, '../../..')
 const clone = new TemporaryClone({ without: ['docs', 'test'] })
@@ -301,6 +302,15 @@ test('an exported project installs its packages, and npm test loses no flag', {
   expect(npm('install', '--prefer-offline', '--no-audit')).toMatchObject({ status: 0 })
   expect(npm('test', '1b')).toMatchObject({ status: 0, stdout: expect.stringContaining('Step 1b passes') })
   expect(npm('test', '1b', '--sed=7')).toMatchObject({ status: 1, stdout: expect.not.stringContaining('Step 1b') })
+})
+
+test('an exported project has no type error, also with recent built-ins', async () => {
+  const project = temporaryFolder('exported')
+  onTestFinished(() => rmSync(project, { recursive: true }))
+  await writeProject(book, join(book, OURS), LAST_STEP, project)
+  writeFiles(project, new Map([['src/recent.ts', `export const recent = ${RECENT_BUILT_INS}`]]))
+  const compiler = [join(book, 'node_modules/typescript/bin/tsc'), '--typeRoots', join(book, 'node_modules/@types')]
+  expect(node(compiler, project)).toMatchObject({ status: 0, stdout: '' })
 })
 
 test('an exported project runs its checks and a cluster with only the packages that it lists', async (context) => {

@@ -53,8 +53,8 @@ const STARTS = [
 ] as const
 
 const COMPILER_OPTIONS = {
-  ...{ target: 'ES2023', module: 'ESNext', moduleResolution: 'bundler', moduleDetection: 'force', types: ['node'] },
-  lib: ['ES2023', 'ESNext.Disposable'],
+  ...{ target: 'ESNext', module: 'ESNext', moduleResolution: 'bundler', moduleDetection: 'force', types: ['node'] },
+  lib: ['ESNext'],
   ...{ strict: true, noEmit: true, allowImportingTsExtensions: true, resolveJsonModule: true, skipLibCheck: true },
 }
 
