@@ -3,6 +3,8 @@ import type { Checked } from '../../../chapters/commands/exercise-runner/failure
 
 export interface CheckAssets extends ModuleIndex {
   readonly exercise: Checked
+  /** The names of the values that each reference solution exports, by its path. */
+  readonly exports: Readonly<Record<string, readonly string[]>>
 }
 
 /** The part of an index file that says where the modules of an exercise or an example are. */

@@ -1,6 +1,6 @@
 /** Looks up the book's modules for a run, with the reader's texts substituted for the reference solution. */
 import type { BookFiles, Checked } from '../../../chapters/commands/exercise-runner/failure.ts'
-import type { Names, Pack } from './check-assets.ts'
+import type { CheckAssets, Names, Pack } from './check-assets.ts'
 import type { Module } from './linker.ts'
 import type { Texts } from './messages.ts'
 import { transpile } from './transpile.ts'
@@ -42,10 +42,11 @@ export function finderOf(
 }
 
 /** Returns the `BookFiles` of a page. Paths are already relative, except for a leading slash in stack traces. */
-export function bookOf(mine: Texts): BookFiles {
+export function bookOf(mine: Texts, exports: CheckAssets['exports']): BookFiles {
   return {
     withoutRoot: (text) => text,
     fromRoot: (path) => path.replace(/^\//, ''),
     read: (file) => mine.get(file),
+    exportsOf: (reference) => exports[reference] ?? [],
   }
 }

@@ -9,6 +9,7 @@ import type { Stub } from './check-meta.ts'
 import type { Explanation } from './explanation.ts'
 import { type FailureParts, isFromFastCheck, partsOf } from './failure-parts.ts'
 import { TIMEOUT_ERROR_NAME } from './messages.ts'
+import { findMissingExport } from './missing-export.ts'
 import type { CheckResult } from './report.ts'
 
 /** Access to the book's files, on disk or in a browser. */
@@ -19,6 +20,8 @@ export interface BookFiles {
   fromRoot(path: string): string
   /** Returns the text of one of the reader's files, or undefined if it does not exist. */
   read(file: string): string | undefined
+  /** Returns the names of the values that one of the exercise's reference solutions exports. */
+  exportsOf(reference: string): readonly string[]
 }
 
 /** The parts of an exercise that failure reports need. */
@@ -68,6 +71,8 @@ export function describeError(book: BookFiles, exercise: Checked, error: TestErr
 function describeThrown(book: BookFiles, exercise: Checked, error: TestError): Description {
   const syntax = syntaxError(plainText(book, error.message))
   if (syntax !== undefined) return { failure: shortened(syntax) }
+  const missing = describeMissingExport(book, exercise, error)
+  if (missing !== undefined) return missing
   const tidy = (text = '') => shortened(plainText(book, text)).trimEnd()
   const parts = partsOf(error)
   const text = tidy(error.message)
@@ -93,6 +98,19 @@ function describeThrown(book: BookFiles, exercise: Checked, error: TestError): D
   const figure = parts.figure ?? (areValuesCut ? diff : '')
   const wholeInput = [detailsOf(message), input].filter((each) => each !== '').join('\n')
   return { failure, assertion, explanation: { ...common, ...assertion, input: wholeInput, figure } }
+}
+
+function describeMissingExport(book: BookFiles, { modules }: Checked, error: TestError): Description | undefined {
+  for (const { mine, reference } of modules) {
+    const missing = findMissingExport(book.read(mine) ?? '', book.exportsOf(reference), error.message)
+    if (missing === undefined) continue
+    const { name, line } = missing
+    const remedy = line === undefined ? 'Check its spelling' : 'Its declaration needs a plain "export" in front'
+    const reason = `${mine} must export ${name}. ${remedy}.`
+    const place = line === undefined ? {} : { thrownAt: `${mine}:${line}` }
+    return { failure: reason + formatPlace(place), explanation: { reason, ...place } }
+  }
+  return undefined
 }
 
 function shortened(text: string): string {

@@ -3,16 +3,19 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { BookFiles } from './failure.ts'
+import { exportsIn } from './missing-export.ts'
 
 /** `root` is the folder of package.json. */
 export function onDisk(root: string): BookFiles {
+  const read = (file: string) => (existsSync(join(root, file)) ? readFileSync(join(root, file), 'utf8') : undefined)
   return {
     withoutRoot: (text) => text.replaceAll(`${root}${sep}`, '').replaceAll(`${withSlashes(root)}/`, ''), // Vite always uses slashes
     fromRoot: (path) => {
       const plain = path.startsWith('file:') ? fileURLToPath(path) : path.replace(/[?#].*$/, '')
       return withSlashes(relative(root, plain))
     },
-    read: (file) => (existsSync(join(root, file)) ? readFileSync(join(root, file), 'utf8') : undefined),
+    read,
+    exportsOf: (reference) => exportsIn(read(reference) ?? ''),
   }
 }
 

@@ -8,6 +8,7 @@ import { checkTypes } from '../../../chapters/commands/exercise-runner/type-erro
 import { root } from '../../../chapters/commands/files/root.ts'
 import { progressFile } from '../../../chapters/commands/progress/progress.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
+import { RECENT_BUILT_INS } from './recent-built-ins.ts'
 
 const mine = 'chapters/01-message-passing/channel.ts'
 const checks = `import { describe, expect, test } from 'vitest'
@@ -52,6 +53,16 @@ describe('npm run check', { timeout: 120_000 }, () => {
     expect(stdout).toContain('Your code has 1 type error')
     expect(status).toBe(0)
     expect(JSON.parse(clone.read(progressFile)).exercises['1.1'].state).toBe('passed')
+  })
+
+  test('says that the file must export a class that lacks `export`, and finds no type error in new built-ins', () => {
+    clone.edit(mine, 'export class Channel', `export const recent = ${RECENT_BUILT_INS}\nclass Channel`)
+    const line = clone.read(mine).split('\nclass Channel')[0]?.split('\n').length ?? 0
+    const { status, stdout } = check('1.1')
+    expect(stdout).toContain(`${mine} must export Channel.`)
+    expect(stdout).toContain(`${mine}:${line + 1}`)
+    expect(stdout).not.toMatch(/Type error|Types were not checked/)
+    expect(status).toBe(1)
   })
 
   test('shows the output of a failed check before that of a passing one, and says what it has cut', {

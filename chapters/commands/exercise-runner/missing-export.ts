@@ -1,0 +1,40 @@
+/**
+ * Finds an export that the reader's file lacks. Neither Vitest nor the page rejects the import of such a name. Its value
+ * is `undefined`, so a check fails later, with an error that points elsewhere. This module searches text, because the
+ * page loads no parser for a run.
+ */
+
+/** A declaration at the start of a line. The groups are its `export` keywords and its name. */
+const DECLARATION =
+  /^([ \t]*export +(?:default +)?)?(?:async +|abstract +)?(?:function[ *]+|(?:class|const|let|var) +)([\w$]+)/gm
+const EXPORT_LIST = /^[ \t]*export *(?:const +)?\{([^}]*)\}/gm
+
+export interface MissingExport {
+  readonly name: string
+  /** The line that declares the name, if the file has one. */
+  readonly line?: number
+}
+
+/** Returns the names of the values that a module's source exports. */
+export function exportsIn(text: string): readonly string[] {
+  const declared = text.matchAll(DECLARATION).filter(([, keywords]) => keywords?.trim() === 'export')
+  const listed = text.matchAll(EXPORT_LIST).flatMap(([, list = '']) => list.split(','))
+  const values = listed.filter((entry) => !/^\s*type\s/.test(entry))
+  return [...declared.map(([, , name = '']) => name), ...values.flatMap((entry) => /[\w$]+(?=\s*$)/.exec(entry) ?? [])]
+}
+
+/**
+ * Returns the first of the `expected` exports that `text` declares without exporting it, or that it lacks and a check
+ * tried to call. A reader may have deleted other exports, which no check needs.
+ */
+export function findMissingExport(text: string, expected: readonly string[], error: string): MissingExport | undefined {
+  if (/^[ \t]*export *\*/m.test(text)) return undefined
+  const exported = exportsIn(text)
+  const [, called] = /([\w$]+)\)? is not a (?:function|constructor)/.exec(error) ?? []
+  for (const name of expected.filter((each) => !exported.includes(each))) {
+    const declaration = text.matchAll(DECLARATION).find(([, , declared]) => declared === name)
+    if (declaration !== undefined) return { name, line: text.slice(0, declaration.index).split('\n').length }
+    if (name === called) return { name }
+  }
+  return undefined
+}
