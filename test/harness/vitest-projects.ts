@@ -7,10 +7,16 @@
  * - `book`: tests of the book's style and scripts;
  * - `site`: browser tests of the built site.
  *
- * Each project repeats the shared settings. If projects extended this file, Vitest would load it, and scan the book,
- * once for each of them.
+ * Each project repeats the shared settings, and has `extends: false`. Otherwise Vitest would load this file, and scan the
+ * book, once for each of them.
  */
-import { defaultExclude, type Plugin, type UserWorkspaceConfig, type ViteUserConfig } from 'vitest/config'
+import {
+  defaultExclude,
+  type Plugin,
+  type TestProjectInlineConfiguration,
+  type UserWorkspaceConfig,
+  type ViteUserConfig,
+} from 'vitest/config'
 import { seedOf } from '../../chapters/commands/command-line.ts'
 import { readBook } from '../../chapters/commands/contents/exercises.ts'
 import type {} from '../../chapters/commands/exercise-runner/check-meta.ts' // declares the values that a check can inject
@@ -44,7 +50,7 @@ if (selection === undefined && !hasReadersProjects) {
  * thousands of programs, and each start copies the page tables of the test's process. Threads share one large process,
  * and all of them wait for the copy. So each worker of those tests is a process.
  */
-function withIntegration({ test, plugins = [], ...vite }: Project): Project {
+function withIntegration({ test, plugins = [], ...vite }: Project): TestProjectInlineConfiguration {
   const name = `${test.name}-integration`
   const include = test.include.map((pattern) => pattern.replace('**', '**/integration/**'))
   const setupFiles = ['test/harness/plain-process.ts', ...test.setupFiles]
@@ -53,11 +59,12 @@ function withIntegration({ test, plugins = [], ...vite }: Project): Project {
     name,
     async configureVitest({ vitest, injectTestProjects }) {
       if (vitest.config.project.length > 0) vitest.config.project.push(name)
-      await injectTestProjects({ ...vite, plugins, test: inProcesses })
+      await injectTestProjects({ ...vite, extends: false, plugins, test: inProcesses })
     },
   }
   return {
     ...vite,
+    extends: false,
     plugins: [...plugins, addProject],
     test: { ...test, pool: 'threads', exclude: [...defaultExclude, ...include] },
   }
@@ -104,6 +111,7 @@ const forAuthors: ViteUserConfig = {
       }),
       {
         ...viteTransformOptions,
+        extends: false,
         test: {
           pool: 'threads',
           name: 'site',

@@ -39,6 +39,7 @@ export function ownTestsProject(root: string): TestProjectInlineConfiguration {
   const forNodeRunner = findTestFiles(root, 'chapters').filter((file) => isForNodeRunner(root, file))
   return {
     ...viteTransformOptions,
+    extends: false,
     resolve: { ...viteTransformOptions.resolve, alias: entryPoints(root) },
     plugins: [begunExercises(root)],
     test: {
