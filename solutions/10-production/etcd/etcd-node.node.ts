@@ -63,6 +63,11 @@ export class EtcdNode {
         void this.#warnOfOldVersions()
       },
       onDisconnected: (cause) => tell(`${id} cannot use etcd: ${cause}`, { level: 'warn' }),
+      onWritesLost: (reached, present) => {
+        const loss = `${id} found that etcd has lost writes: its revision went back from ${reached} to ${present}`
+        const remedy = "Stop the nodes, and recover etcd's data or restore a backup (docs/handbook/etcd.md#lost-writes)"
+        tell(`${loss}. ${remedy}`, { level: 'warn' })
+      },
     })
     const beginning = this.#client
       .requireOneCluster()

@@ -42,6 +42,8 @@ export interface Listener {
   onConnected(): void
   /** Called when etcd becomes unusable, and called again if the cause changes. */
   onDisconnected(cause: string): void
+  /** etcd's revision is lower than one that it had already reached. Both are in etcd's numbering. */
+  onWritesLost(reached: Revision, present: Revision): void
 }
 
 export class EtcdWatcher {
@@ -87,7 +89,10 @@ export class EtcdWatcher {
     while (!signal.aborted) {
       try {
         const present = await this.#readRevision()
-        if (present < this.#revision) this.#resetTo(present) // etcd was restored from an older snapshot
+        if (present < this.#revision) {
+          this.#listener.onWritesLost(this.#revision, present)
+          this.#resetTo(present)
+        }
         await this.#follow()
       } catch (error) {
         if (!signal.aborted) this.#noteDisconnected(errorMessage(error))

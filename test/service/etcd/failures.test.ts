@@ -113,6 +113,19 @@ test('a running node logs the cause of each outage once, is not ready meanwhile,
   expect(await probe(), 'an open watch is not enough').toHaveLength(1)
 })
 
+test('a node warns once that etcd has lost writes if its revision goes back', async () => {
+  const etcd = new FakeEtcd()
+  const { log, update } = await etcd.startNode()
+  for (const value of 'xyz') await update(set('a', value))
+  for (const revision of [4, 2, 2]) {
+    etcd.setDown(1, 2)
+    etcd.restore(revision)
+    etcd.setDown()
+    await etcd.clock.advance(1_000)
+  }
+  expect(log).toEqual([expect.stringMatching(/etcd has lost writes: its revision went back from 4 to 2\. Stop/)])
+})
+
 test('a node reports that etcd is full only while etcd has that alarm', async () => {
   const etcd = new FakeEtcd()
   const { backend } = await etcd.startNode()
