@@ -26,9 +26,7 @@ function stubSee(see: (...values: unknown[]) => unknown): void {
 
 // `integration/fidelity.test.ts` compares the same programs' results with those on real Node.
 test('small programs see the recorded events, errors and addresses, and then exit', async () => {
-  // In a worker thread, such as Vitest's, Node 24 itself reports an uncaught exception twice.
-  const same = Object.entries(SAME).filter(([, body]) => !body.includes("throw 'boom'"))
-  const bodies = [...same, ...Object.entries(DIFFERENT).map(([name, [body]]) => [name, body] as const)]
+  const bodies = [...Object.entries(SAME), ...Object.entries(DIFFERENT).map(([name, [body]]) => [name, body] as const)]
   const scripts = bodies.map(
     ([name, body]) => [name, { 'main.cjs': `${PRELUDE}\nvoid (async () => {${body}})()` }] as const,
   )

@@ -127,10 +127,7 @@ class Interception {
     this.#patches.restore()
     this.#globals = undefined
     this.#sharedTimers.release()
-    if (!this.#expectsStrays) {
-      this.#networkPatches.restore()
-      currentProcess.disable() // on Node 20, it slows down every promise
-    }
+    if (!this.#expectsStrays) this.#networkPatches.restore()
     syncBuiltinESMExports()
   }
 

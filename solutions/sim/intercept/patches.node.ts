@@ -32,7 +32,7 @@ export class Patches {
     })
   }
 
-  /** Replaces a function for simulated processes only. It keeps its properties. Does nothing if this Node lacks the function. */
+  /** Replaces a function for simulated processes only. It keeps its properties. Does nothing if `owner` lacks the function. */
   inHosts<Args extends readonly unknown[] = unknown[], This = unknown>(
     owner: object,
     key: string,

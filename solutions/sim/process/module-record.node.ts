@@ -112,9 +112,6 @@ export class EsModule implements ModuleRecord {
   }
 }
 
-/** Since 23.1, Node gives the namespace of a CommonJS module one more export, whose name is `module.exports`. */
-const EXPORTS_MODULE_EXPORTS = process.versions.node.localeCompare('23.1', 'en', { numeric: true }) >= 0
-
 /** Presents what `require` returns to `import`: as the default export, and each of its properties as a named export. */
 export function requiredModule(require: () => unknown, isCommonJs: boolean): ModuleRecord {
   const namespace = createNamespace()
@@ -124,7 +121,7 @@ export function requiredModule(require: () => unknown, isCommonJs: boolean): Mod
     const members = Object(exports)
     const isNamespace = Object.getPrototypeOf(members) === null && members[Symbol.toStringTag] === 'Module'
     define(namespace, 'default', () => (isNamespace ? members.default : exports))
-    if (isCommonJs && !isNamespace && EXPORTS_MODULE_EXPORTS) define(namespace, 'module.exports', () => exports)
+    if (isCommonJs && !isNamespace) define(namespace, 'module.exports', () => exports)
     for (const name of Object.getOwnPropertyNames(members)) define(namespace, name, () => members[name])
     return undefined
   }

@@ -95,12 +95,9 @@ function restoreName(name: unknown, restore: Restore): string | Buffer {
   return Buffer.isBuffer(name) ? Buffer.from(restore(String(name))) : restore(String(name))
 }
 
-/** `path` is the earlier name of a `Dirent`'s `parentPath`. */
 function restoreEntry(entry: unknown, restore: Restore): unknown {
-  for (const key of ['parentPath', 'path']) {
-    const { value } = Object.getOwnPropertyDescriptor(Object(entry), key) ?? {}
-    if (value !== undefined) Reflect.set(Object(entry), key, restoreName(value, restore))
-  }
+  const { parentPath } = Object(entry)
+  if (parentPath !== undefined) Object(entry).parentPath = restoreName(parentPath, restore)
   return entry
 }
 
@@ -125,7 +122,7 @@ function restoreDirectory(directory: Dir, restore: Restore): Dir {
 function restoreError(method: string, error: unknown, [first, second]: Arguments): unknown {
   const fields: Record<string, unknown> = Object(error)
   const { path, dest, syscall, code } = fields
-  // In later versions of Node, the errors of `cpSync` have their paths only in the message.
+  // The errors of `cpSync` have their paths only in the message.
   if (path === undefined && String(code).startsWith('ERR_FS_') && first !== undefined && second !== undefined)
     return restoreMessage(fields, new Map([first, second].map(({ used, given }) => [used, given])))
   // Unless it calls the system's function, `realpath` makes its argument absolute itself.

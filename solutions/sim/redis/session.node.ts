@@ -88,10 +88,8 @@ export class FairTurnQueue implements RedisTurnQueue {
 
   async waitTurn(): Promise<RedisTurnHandle> {
     const previous = this.#released
-    let release = (): void => {}
-    this.#released = new Promise((resolve) => {
-      release = resolve
-    })
+    const { promise, resolve: release } = Promise.withResolvers<void>()
+    this.#released = promise
     await previous
     const suspend = async (woken: Promise<unknown>) => {
       release()

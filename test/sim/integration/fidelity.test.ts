@@ -36,7 +36,7 @@ describe('the simulator', { timeout }, () => {
     expect(simulated).toEqual(real)
   })
 
-  test('agrees with this version of Node on the export `module.exports`', { tags: 'exhaustive' }, async () => {
+  test('agrees with Node on the export `module.exports`', { tags: 'exhaustive' }, async () => {
     const { real, simulated } = await runBoth({
       'main.mjs': `import * as lib from './lib.cjs'; import * as os from 'os'
         import * as data from './data.json' with { type: 'json' }; import required from './required.cjs'
