@@ -13,7 +13,16 @@ export function enableFetch(): void {
 
 /** Creates a pool of the class that Node's own has. The simulator calls it with `new`. */
 export function Agent(): object {
-  const dispatcher = Reflect.get(globalThis, Symbol.for('undici.globalDispatcher.2'))
-  const Pool = outsideHosts(() => dispatcher.constructor)
-  return new Pool()
+  return construct(2)
+}
+
+/** Adapts a pool to undici 7 and older, with Node's own class. The simulator calls it with `new`. */
+export function Dispatcher1Wrapper(agent: object): object {
+  return construct(1, agent)
+}
+
+function construct(version: 1 | 2, ...args: unknown[]): object {
+  const key = Symbol.for(`undici.globalDispatcher.${version}`)
+  const Dispatcher = outsideHosts(() => Reflect.get(globalThis, key).constructor)
+  return new Dispatcher(...args)
 }
