@@ -30,7 +30,8 @@ test("temporary folders, attributes and a handle's other methods have the result
     fs.copyFileSync(source, path)
     const file = await fs.promises.open(path)
     await Promise.all([file.chmod(0o600), file.utimes(1, 2)])
-    const { mode, mtimeMs } = await file.stat()
+    const { mode, mtimeMs, mtimeInstant } = await file.stat()
+    seen.push(String(mtimeInstant))
     seen.push(mode, mtimeMs, (await file.read({ length: 1 })).bytesRead, await fs.promises.readFile(file, 'utf8'))
     for await (const line of file.readLines({ start: 0 })) seen.push(line)
     await file.close()
@@ -39,6 +40,23 @@ test("temporary folders, attributes and a handle's other methods have the result
   }
   const real = await callsIn(application({}))
   await inProcess(async () => expect(await callsIn('/data')).toEqual(real), DISK)
+})
+
+test('rmdir rejects the option recursive in every style, as Node does', async () => {
+  const callsIn = async (folder: string) => {
+    const path = join(folder, 'a')
+    fs.mkdirSync(join(path, 'b'), { recursive: true })
+    for (const options of [{ recursive: true }, { recursive: false }]) {
+      const error = expect.objectContaining({ code: 'ERR_INVALID_ARG_VALUE' })
+      const rmdir = (call: typeof fs.rmdir | typeof fs.rmdirSync) => Reflect.apply(call, fs, [path, options, () => {}])
+      expect(() => rmdir(fs.rmdirSync)).toThrow(error)
+      expect(() => rmdir(fs.rmdir)).toThrow(error)
+      await expect(rmdir(fs.promises.rmdir)).rejects.toThrow(error)
+    }
+    expect(fs.readdirSync(path)).toEqual(['b'])
+  }
+  await callsIn(application({}))
+  await inProcess(() => callsIn('/data'), DISK)
 })
 
 test('preparing a disk in the setup function is not a fault that excuses an exit', async () => {
@@ -58,6 +76,9 @@ test('the functions that are not simulated fail with ENOSYS, and permissions are
     for (const call of [
       async () => fs.symlinkSync('x', '/data/y'),
       async () => fs.cpSync(import.meta.filename, '/data/y'),
+      async () => fs.mkdtempDisposableSync('/data/'),
+      async () => Reflect.get(fs, 'mkstempSync')('/data/'),
+      async () => fs.globSync('/data/*'),
       async () => fs.openAsBlob('/data/x'),
       async () => (await fs.promises.open('/data/x')).readableWebStream(),
       async () => fs.watchFile('/data/x', () => {}),

@@ -10,6 +10,7 @@ export const GLOBAL_NAMES = [
   ...['setTimeout', 'setInterval', 'setImmediate', 'clearTimeout', 'clearInterval', 'clearImmediate'],
   ...[
     'Date',
+    'Temporal',
     'performance',
     'Math',
     'crypto',
@@ -31,6 +32,7 @@ export function simulatedGlobals(node: Node): Globals {
   const globals: Globals = {
     ...timers(node),
     Date: simulatedDate(node),
+    Temporal: simulatedTemporal(node),
     performance: { now: () => node.clock.now() },
     Math: Object.create(Math, { random: { value: () => node.random.uniform() } }),
     crypto: simulatedCrypto(node),
@@ -107,6 +109,23 @@ function simulatedDate(node: Node): unknown {
     apply: () => new RealDate(node.wallClockMs()).toString(),
     get: (real, name) => (name === 'now' ? node.wallClockMs : Reflect.get(real, name)),
   })
+}
+
+/** Returns undefined in a browser without `Temporal`. The time zone is UTC, so that a run is the same on every machine. */
+function simulatedTemporal(node: Node): object | undefined {
+  const real: typeof Temporal | undefined = Reflect.get(realGlobals, 'Temporal')
+  if (real === undefined) return undefined
+  const instant = () => real.Instant.fromEpochMilliseconds(Math.floor(node.wallClockMs()))
+  const zoned = (zone: Temporal.TimeZoneLike = 'UTC') => instant().toZonedDateTimeISO(zone)
+  const Now: typeof real.Now = {
+    instant,
+    timeZoneId: () => 'UTC',
+    zonedDateTimeISO: zoned,
+    plainDateTimeISO: (zone) => zoned(zone).toPlainDateTime(),
+    plainDateISO: (zone) => zoned(zone).toPlainDate(),
+    plainTimeISO: (zone) => zoned(zone).toPlainTime(),
+  }
+  return Object.create(real, { Now: { value: Now } })
 }
 
 function simulatedCrypto({ random }: Node): object {

@@ -120,8 +120,10 @@ function callCopy(mount: Mount, call: FileCall, args: readonly unknown[], real: 
   const [path, ...rest] = args
   if (call.method === 'statfs' && mount.callSync('exists', [path])) return real(closestReal(String(path)), ...rest)
   if (call.method === 'statfs') return callDisk(mount, { ...call, method: 'stat' }, args) // for its error
-  if (call.method === 'openAsBlob')
-    return Promise.resolve(new Blob([Object(mount.callSync('readFile', [path]))], Object(rest[0])))
+  if (call.method === 'openAsBlob') {
+    const blob = new Blob([Object(mount.callSync('readFile', [path]))], Object(rest[0]))
+    return call.style === 'sync' ? blob : Promise.resolve(blob)
+  }
   const result = callDisk(mount, call, args)
   return call.method === 'open' && call.style === 'promise' ? Promise.resolve(result).then(withWebStream) : result
 }

@@ -126,6 +126,7 @@ export function statsOf(entry: Entry, { bigint }: Options): fs.Stats | fs.BigInt
   for (const name of ['atime', 'mtime', 'ctime', 'birthtime']) {
     const ms = name === 'birthtime' ? entry.createdMs : entry.modifiedMs
     fields[name] = new Date(ms)
+    Object.defineProperty(fields, `${name}Instant`, { get: () => Temporal.Instant.fromEpochMilliseconds(ms) })
     fields[`${name}Ms`] = bigint ? BigInt(ms) : ms
     if (bigint) fields[`${name}Ns`] = BigInt(ms) * 1_000_000n
   }

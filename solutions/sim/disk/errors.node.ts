@@ -27,8 +27,8 @@ export function invalidType(name: string, wanted: string, value: unknown): Error
 }
 
 /** Returns `ERR_INVALID_ARG_VALUE`. */
-export function invalidValue(name: string, value: unknown): Error {
-  const error = new TypeError(`The argument '${name}' is invalid. Received ${show(value)}`)
+export function invalidValue(name: string, value: unknown, reason = 'is invalid'): Error {
+  const error = new TypeError(`The argument '${name}' ${reason}. Received ${show(value)}`)
   return Object.assign(error, { code: 'ERR_INVALID_ARG_VALUE' })
 }
 

@@ -19,7 +19,7 @@ import {
   toBytes,
   viewsOf,
 } from '#sim/disk/arguments.node'
-import { checkedInteger, fileError, invalidType } from '#sim/disk/errors.node'
+import { checkedInteger, fileError, invalidType, invalidValue } from '#sim/disk/errors.node'
 import { DiskFile } from '#sim/disk/file'
 import { FIRST_DESCRIPTOR, isWithin, type SystemCalls } from '#sim/disk/system-calls.node'
 import { Directory, type Entry, walk } from '#sim/disk/tree'
@@ -182,9 +182,7 @@ function readdir(calls: SystemCalls, path: string, given?: unknown): Steps {
   return access(() => {
     const directory = entryOf(calls, path, 'scandir')
     if (directory instanceof DiskFile) throw fileError('ENOTDIR', ['scandir', path])
-    // With file types, Node 20 enters no linked directory, and Node 26 enters all. In between, it depends on the call.
-    const entersLinks = !options.withFileTypes || Number.parseInt(process.versions.node, 10) >= 26
-    const walkThroughLinks = entersLinks ? calls.disk.walkThroughLinks : undefined
+    const { walkThroughLinks } = calls.disk
     const entries = [...(options.recursive ? (walkThroughLinks?.(path) ?? walk(directory)) : directory.entries)].sort(
       ([a], [b]) => (a < b ? -1 : 1),
     )
@@ -213,6 +211,12 @@ function rm(calls: SystemCalls, path: string, given?: unknown): Steps<void> {
   })
 }
 
+function rmdir(calls: SystemCalls, path: string, given?: unknown): Steps<void> {
+  const { recursive } = optionsOf(given)
+  if (recursive !== undefined) throw invalidValue('options.recursive', recursive, 'is no longer supported')
+  return access(() => calls.remove(path, 'rmdir'))
+}
+
 /** Whether a value is the descriptor of a file on a simulated disk, open or not. */
 export function isSimulatedDescriptor(value: unknown): value is number {
   return typeof value === 'number' && value >= FIRST_DESCRIPTOR
@@ -236,7 +240,7 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
   readFile,
   writeFile: (calls, target: Target, data: unknown, options: unknown) => writeFile(calls, target, data, options),
   appendFile: (calls, target: Target, data: unknown, options: unknown) => writeFile(calls, target, data, options, 'a'),
-  ...{ truncate, ftruncate: truncate, copyFile, mkdir, mkdtemp, readdir, rm },
+  ...{ truncate, ftruncate: truncate, copyFile, mkdir, mkdtemp, readdir, rm, rmdir },
   ...{ stat: stat('stat'), lstat: stat('lstat'), fstat: stat('fstat') },
   ...{
     chmod,
@@ -262,6 +266,4 @@ export const OPERATIONS: Readonly<Record<string, Operation>> = {
   rename: (calls, from: string, to: string) => access(() => calls.rename(from, to)),
   link: (calls, from: string, to: string) => access(() => calls.link(from, to)),
   unlink: (calls, path: string) => access(() => calls.remove(path, 'unlink')),
-  rmdir: (calls, path: string, options: unknown) =>
-    optionsOf(options).recursive ? rm(calls, path, options) : access(() => calls.remove(path, 'rmdir')),
 }

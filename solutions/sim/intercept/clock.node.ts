@@ -7,9 +7,15 @@ import { currentProcess, type HostProcess } from '#sim/host-process.node'
 import type { Patches } from '#sim/intercept/patches.node'
 import type { Realm } from '#sim/intercept/realm.node'
 
-/** Replaces `Date`, `performance.now`, `process.hrtime` and the other ways to read the time. */
+/** The arguments of the functions of `Temporal.Now`. */
+type Zone = [zone?: Temporal.TimeZoneLike]
+
+/** Replaces `Date`, `Temporal.Now`, `performance.now`, `process.hrtime` and the other ways to read the time. */
 export function patchClock(patches: Patches, realms: readonly Realm[]): void {
-  for (const realm of realms) patchRealm(patches, realm)
+  for (const realm of realms) {
+    patchRealm(patches, realm)
+    patchTemporal(patches, realm)
+  }
   patches.inHosts(performance, 'now', ({ nowMs }) => nowMs)
   const { timeOrigin } = performance
   patches.accessor(performance, 'timeOrigin', {
@@ -83,6 +89,18 @@ function patchRealm(patches: Patches, realm: Realm): void {
       return (date = currentProcess.getStore()?.wallMs) => format(date)
     },
   })
+}
+
+function patchTemporal(patches: Patches, { Temporal }: Realm): void {
+  if (Temporal === undefined) return // Node can be built without it
+  const { Now, Instant } = Temporal
+  const instant = ({ wallMs }: HostProcess) => Instant.fromEpochMilliseconds(wallMs)
+  const zoned = (host: HostProcess, [zone = Now.timeZoneId()]: Zone) => instant(host).toZonedDateTimeISO(zone)
+  patches.inHosts(Now, 'instant', instant)
+  patches.inHosts(Now, 'zonedDateTimeISO', zoned)
+  patches.inHosts<Zone>(Now, 'plainDateTimeISO', (host, zone) => zoned(host, zone).toPlainDateTime())
+  patches.inHosts<Zone>(Now, 'plainDateISO', (host, zone) => zoned(host, zone).toPlainDate())
+  patches.inHosts<Zone>(Now, 'plainTimeISO', (host, zone) => zoned(host, zone).toPlainTime())
 }
 
 /** Node's HTTP servers read the real clock for their `Date` header. */

@@ -58,7 +58,7 @@ export function patchUdp(patches: Patches): void {
   patches.inHosts(dgram.Socket.prototype, 'send', (process, args) => {
     process.schedule(0, () => findCallback(args)?.(null, 0))
   })
-  for (const method of ['bind', 'connect']) {
+  for (const method of ['bind', 'bindSync', 'connect', 'connectSync']) {
     patches.inHosts(dgram.Socket.prototype, method, ({ name }) => {
       throw new Error(`${name} called ${method} on a UDP socket, but UDP is not simulated`)
     })

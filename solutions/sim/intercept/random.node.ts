@@ -36,6 +36,7 @@ export function patchCryptoRandom(patches: Patches): void {
     })
   }
   replace('randomUUID', uuid)
+  replace('randomUUIDv7', uuidV7)
   replace('randomBytes', (process, size: number) => fill(process, Buffer.alloc(size)))
   replace('randomFill', fill, 'randomFillSync')
   replace('randomFillSync', fill)
@@ -60,4 +61,10 @@ function uuid({ random }: HostProcess): string {
   return 'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'.replace(/[xy]/g, (place) =>
     (place === 'x' ? random.integer(0, 16) : random.integer(8, 12)).toString(16),
   )
+}
+
+/** Version 7 begins with 48 bits of the wall clock, and ends as version 4 does. */
+function uuidV7(process: HostProcess): string {
+  const time = process.wallMs.toString(16).padStart(12, '0')
+  return `${time.slice(0, 8)}-${time.slice(8)}-7${uuid(process).slice(15)}`
 }

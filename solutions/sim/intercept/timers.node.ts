@@ -14,6 +14,7 @@ export interface Timeout {
   unref(): Timeout
   hasRef(): boolean
   _onTimeout: ((...args: unknown[]) => void) | null | undefined
+  _idleStart: number
   _idleTimeout: number
   _timerArgs: readonly unknown[] | undefined
   readonly _repeat: number | null
@@ -63,6 +64,8 @@ export function adoptTimeout(process: HostProcess, timeout: Timeout): void {
   if (process.listedTimers.size === 0) void Promise.resolve().then(() => unlistNewTimers(process))
   process.listedTimers.add(() => {
     unlist(timeout)
+    // An HTTP agent compares this with the real clock, and would close an idle connection that seems to have timed out.
+    timeout._idleStart = Infinity
     keepNumber(process, timeout)
     keepAbortable(timeout)
   })

@@ -129,6 +129,12 @@ describe('when the system clock jumps', { timeout: 120_000 }, () => {
       await checkAlone(step, file, withClock(file, '(performance.timeOrigin + performance.now())')),
     ).toBeUndefined()
   })
+
+  test('a deadline from Temporal.Now is reported as one from the wrong clock', async () => {
+    const text = withClock('retry.ts', 'Temporal.Now.instant().epochMilliseconds')
+    const { violation } = (await checkAlone('6b', 'retry.ts', text)) ?? {}
+    expect(violation).toMatchObject({ clause: 'oneDeadline', expected: expect.stringContaining('or Temporal.Now') })
+  })
 })
 
 test('a recovery that takes quadratic time is no endless loop', { tags: 'exhaustive' }, async () => {

@@ -86,6 +86,7 @@ test('a program that writes outside its disk sees its changes, starts each run a
     const contentOf = (name: string) => files.readFileSync(at(name), 'utf8')
     assert.equal(contentOf('log'), 'log')
     files.appendFileSync(at('log'), '!')
+    assert.deepEqual([files.openAsBlobSync(at('log')).size, (await files.openAsBlob(at('log'))).size], [4, 4])
     await files.promises.unlink(at('gone'))
     await new Promise((done) => files.truncate(at('cut'), 1, done))
     files.renameSync(at('old'), at('new'))

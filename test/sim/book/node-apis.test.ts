@@ -1,6 +1,6 @@
 /** Node's own interfaces behave inside a simulated process as they do in a real one, but on simulated time. */
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks'
-import { getRandomValues, pbkdf2, randomBytes, randomInt, randomUUID } from 'node:crypto'
+import { getRandomValues, pbkdf2, randomBytes, randomInt, randomUUID, randomUUIDv7 } from 'node:crypto'
 import { lookup } from 'node:dns/promises'
 import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
@@ -46,6 +46,7 @@ describe('time', { timeout: 60_000 }, () => {
     const read = () => [
       Date.now(),
       Date.parse(new Date().toISOString()),
+      Temporal.Now.instant().epochMilliseconds,
       performance.now(),
       Number(process.hrtime.bigint()) / 1e6,
       process.uptime() * 1e3,
@@ -58,7 +59,29 @@ describe('time', { timeout: 60_000 }, () => {
         Math.round,
       )
     })
-    expect(elapsed).toEqual(Array(6).fill(5_000))
+    expect(elapsed).toEqual(Array(7).fill(5_000))
+  })
+
+  test('in Temporal.Now follows a jump of the wall clock, in any time zone', async () => {
+    const { Now } = Temporal
+    const [inTokyo, local, date] = await inClient((sim) => {
+      sim.skew('ada', -HOUR_MS)
+      const functions = [Now.zonedDateTimeISO, Now.plainDateTimeISO, Now.plainDateISO, Now.plainTimeISO]
+      expect(() => Now.plainDateISO('Nowhere')).toThrow(RangeError)
+      return [functions.map((now) => String(now('Asia/Tokyo'))), Now.zonedDateTimeISO(), new Date()] as const
+    })
+    const [day, time] = ['2030-01-01', '08:00:00.001'] // a client starts after one millisecond
+    expect(inTokyo).toEqual([`${day}T${time}+09:00[Asia/Tokyo]`, `${day}T${time}`, day, time])
+    expect([local.epochMilliseconds, local.timeZoneId]).toEqual([date.getTime(), Now.timeZoneId()])
+  })
+
+  test('in a version 7 UUID is that of the wall clock', async () => {
+    const [id, nowMs] = await inClient((sim) => {
+      sim.skew('ada', -HOUR_MS)
+      return [randomUUIDv7(), Date.now()] as const
+    })
+    expect(id).toMatch(/^[\da-f]{8}-[\da-f]{4}-7[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/)
+    expect(Number.parseInt(id.replace('-', '').slice(0, 12), 16)).toBe(nowMs)
   })
 
   test('timers can be cleared, refreshed and repeated', async () => {
@@ -96,6 +119,25 @@ describe('time', { timeout: 60_000 }, () => {
     expect(elapsedMs).toBeCloseTo(20_500, -3.2)
   })
 
+  test("an HTTP agent's idle connection doesn't expire in real time", async () => {
+    const isReused = await inClient(
+      async () => {
+        const agent = new http.Agent({ keepAlive: true, timeout: 100 })
+        const get = async () => {
+          const sent = http.get('http://peer', { agent })
+          await text((await once(sent, 'response'))[0])
+          await timers.setTimeout(1)
+          return sent.reusedSocket
+        }
+        await get()
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 120)
+        return get()
+      },
+      (sim) => sim.server('peer', () => http.createServer((_, response) => response.end()).listen(80)),
+    )
+    expect(isReused).toBe(true)
+  })
+
   test('files, compression and hashing take no simulated time', async () => {
     const [unzipped, elapsedMs] = await inClient(async () => {
       const startMs = performance.now()
@@ -130,6 +172,7 @@ test('random numbers depend on the seed and the host, and on nothing else', asyn
         const values = [
           Math.random(),
           randomUUID(),
+          randomUUIDv7(),
           crypto.randomUUID(),
           randomInt(2 ** 40),
           randomBytes(8).toString('hex'),
@@ -228,6 +271,19 @@ describe('a server', { timeout: 60_000 }, () => {
       'Tue, 01 Jan 2030 00:00:00 GMT',
       expect.stringMatching(/ECONNREFUSED|UND_ERR_SOCKET/),
     ])
+  })
+
+  test('is reached through the global dispatcher that undici 7 uses, with its kind of handler', async () => {
+    const status = await inClient(
+      () =>
+        new Promise((onHeaders, onError) => {
+          const dispatcher = Reflect.get(globalThis, Symbol.for('undici.globalDispatcher.1'))
+          const handler = { onConnect() {}, onHeaders, onData() {}, onComplete() {}, onError }
+          dispatcher.dispatch({ origin: 'http://peer', path: '/', method: 'GET' }, handler)
+        }),
+      (sim) => sim.server('peer', () => http.createServer((_, response) => response.end()).listen(80)),
+    )
+    expect(status).toBe(200)
   })
 
   test('from node:https needs no certificate', async () => {
