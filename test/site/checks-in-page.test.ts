@@ -60,7 +60,7 @@ describe('errors are reported as in the terminal', () => {
   test('a class without `export` is named', async () => {
     const { page } = await site.open()
     await page.goto(site.site.address)
-    const report = await check(page, '1.1', { [channel]: solution.replace('export class Channel', 'class Channel') })
+    const report = await check(page, '1.1', { [channel]: solution.replace('export class Channel<', 'class Channel<') })
     expect(failedIn(report)[0]?.failure).toContain(`${channel} must export Channel.`)
   })
 

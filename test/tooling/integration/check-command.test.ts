@@ -56,8 +56,8 @@ describe('npm run check', { timeout: 120_000 }, () => {
   })
 
   test('says that the file must export a class that lacks `export`, and finds no type error in new built-ins', () => {
-    clone.edit(mine, 'export class Channel', `export const recent = ${RECENT_BUILT_INS}\nclass Channel`)
-    const line = clone.read(mine).split('\nclass Channel')[0]?.split('\n').length ?? 0
+    clone.edit(mine, 'export class Channel<', `export const recent = ${RECENT_BUILT_INS}\nclass Channel<`)
+    const line = clone.read(mine).split('\nclass Channel<')[0]?.split('\n').length ?? 0
     const { status, stdout } = check('1.1')
     expect(stdout).toContain(`${mine} must export Channel.`)
     expect(stdout).toContain(`${mine}:${line + 1}`)
