@@ -26,6 +26,7 @@ export const propertiesAreAwaited: Rule = {
     }),
   bad: [
     { files: { [example]: "test('it holds', () => {\n  fc.assert(property)\n})\n" }, at: `${example}:2` },
+    { files: { [example]: 'fc.assert(property).catch(report)\n' }, at: `${example}:1` },
     { files: { [example]: 'void fc.assert(property)\n' }, at: `${example}:1` },
     { files: { [example]: 'expect(fc.sample(cases)).not.toEqual([])\n' }, at: `${example}:1` },
   ],
@@ -33,9 +34,13 @@ export const propertiesAreAwaited: Rule = {
     { [example]: "test('it holds', async () => {\n  await fc.assert(fc.property(cases, holds))\n})\n" },
     { [example]: "test('it holds', () => {\n  return fc.assert(property)\n})\n" },
     { [example]: "test('it holds', () => fc.assert(property))\n" },
+    { [example]: 'const error = await fc.assert(property).catch((thrown) => thrown)\n' },
   ],
 }
 
+/** Follows a chain such as `fc.assert(property).catch(handler)` to its end. */
 function isAwaitedOrReturned({ parent }: ts.CallExpression): boolean {
+  if (ts.isPropertyAccessExpression(parent) && ts.isCallExpression(parent.parent))
+    return isAwaitedOrReturned(parent.parent)
   return ts.isAwaitExpression(parent) || ts.isReturnStatement(parent) || ts.isArrowFunction(parent)
 }
