@@ -10,6 +10,8 @@ import { isInEditor, loadTypes, openEditor } from './typist.ts'
 const CHANNEL = '/01-message-passing/1.1-channel.html'
 const ELECTION = '/05-raft/5.1-election.html'
 const TIMEOUT_MS = 180_000
+/** For this long after it has opened, CodeMirror's list of completions ignores Enter. */
+const INTERACTION_DELAY_MS = 75
 
 const book = inBrowser(builtSite)
 
@@ -71,6 +73,28 @@ test('Enter after a name that is typed in full starts a new line', {
   await page.keyboard.press('Enter')
   expect((await page.locator('.cm-activeLine').textContent())?.trim()).toBe('')
 })
+
+test(
+  'Enter after a keyword starts a new line, also if the list of completions opens at its last letter',
+  async () => {
+    const { page } = await openExercise(CHANNEL)
+    await loadTypes(page)
+    await page.keyboard.press('Control+End')
+    const list = page.locator('.cm-tooltip-autocomplete')
+    for (const line of ['let isDone = false', 'let count: number']) {
+      await page.keyboard.type(line.slice(0, -1))
+      await list.getByText(line.split(' ').at(-1) ?? '', { exact: true }).waitFor()
+      await page.keyboard.press('Escape')
+      await list.waitFor({ state: 'hidden' })
+      await page.keyboard.type(line.slice(-1))
+      await list.waitFor()
+      await page.waitForFunction((readyMs) => Date.now() > readyMs, Date.now() + INTERACTION_DELAY_MS)
+      await page.keyboard.press('Enter')
+      expect((await page.locator('.cm-line').allTextContents()).slice(-2)).toEqual([line, ''])
+    }
+  },
+  TIMEOUT_MS,
+)
 
 test('go to definition opens another exercise’s module read-only, without its solution', {
   tags: 'exhaustive',

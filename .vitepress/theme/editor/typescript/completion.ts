@@ -26,7 +26,8 @@ async function completionsWithDetails(context: CompletionContext): Promise<Compl
     ...option, // without `displayLabel`, which would turn off the highlighting of matched letters
     info: () => loadDetails(view, option.label),
   }))
-  const from = Math.min(result.from, context.matchBefore(/#[\w$]*/)?.from ?? result.from) // a lone `#` is not a name yet
+  // TypeScript reports no range to replace for a whole keyword or a lone `#`, because neither is a name.
+  const from = Math.min(result.from, context.matchBefore(/#?[\w$]*/)?.from ?? result.from)
   return { ...result, from, options, validFor: /^[#\w$]*$/ }
 }
 
