@@ -88,9 +88,8 @@ test('a solution to 1.1 passes, survives a reload, and can be exported and impor
   await other.page.locator('.checks header strong', { hasText: /^All \d+ checks pass$/ }).waitFor()
 }, 240_000)
 
-test('a text that passed survives a small edit and a reload, and a double click deletes or restores once', async () => {
+test('a text that passed survives a small edit and a reload, and a double click restores once', async () => {
   const { page } = await book.openWithoutTypes()
-  const button = (verb: string) => page.getByRole('button', { name: new RegExp(`^${verb} the version`) })
   const paste = async (text: string, summary: RegExp) => {
     await page.locator('.editor-field .cm-content').press('Control+a')
     await page.keyboard.insertText(text)
@@ -114,15 +113,10 @@ test('a text that passed survives a small edit and a reload, and a double click 
   expect(await page.locator('.editor-earlier li', { hasText: 'Passed its checks' }).count()).toBe(2)
   await slowDoubleClick(passed, () => page.getByText('Restored.').waitFor())
   await panelSays(page, ALL_PASS)
-  const count = await button('Delete').count()
-  await slowDoubleClick(button('Delete').first(), () => page.getByText('Deleted.').waitFor())
   await page.keyboard.press('Escape')
   await page.reload()
   await openEditor(page)
   await panelSays(page, ALL_PASS)
-  await chooseFromMenu(page, 'Your files')
-  await button('Delete').first().waitFor()
-  expect(await button('Delete').count()).toBe(count - 1)
 }, 240_000)
 
 test('a chapter’s overview shows stored progress without a hydration mismatch', { tags: 'exhaustive' }, async () => {
@@ -151,7 +145,7 @@ test('an editor shortcut does not open the site’s search', { tags: 'exhaustive
   expect(await search.count()).toBe(0)
 })
 
-test('a replaced text is listed as an earlier version, and can be restored or deleted', {
+test('a replaced text is listed as an earlier version, and can be restored, but not deleted', {
   tags: 'exhaustive',
   timeout: 120_000,
 }, async () => {
@@ -168,10 +162,9 @@ test('a replaced text is listed as an earlier version, and can be restored or de
   await page.getByText('Earlier versions of channel.ts').waitFor()
   await page.getByRole('button', { name: /^Restore .* 8 characters longer/ }).click()
   await expect.poll(() => line.textContent()).toContain('// mine')
-  const deleteStub = page.getByRole('button', { name: /^Delete .* 8 characters shorter/ })
-  await deleteStub.click()
-  await page.getByText('Deleted.').waitFor()
-  expect(await deleteStub.count()).toBe(0)
+  const stub = page.locator('.editor-earlier li', { hasText: '8 characters shorter' })
+  await stub.waitFor()
+  expect(await stub.getByRole('button').allTextContents()).toEqual(['Compare', 'Restore'])
 })
 
 test('work stored without a version history opens, survives undo, and can be restored after it was deleted', async () => {
@@ -314,7 +307,7 @@ test('when storage is full, the editor says so, and the text survives a reload',
   await page.keyboard.press('End')
   await page.keyboard.type(' // mine')
   const full = page.getByText('Browser storage is full')
-  await full.waitFor()
+  expect(await full.textContent()).toContain('Download your files, free some disk space')
   await page.reload()
   await openEditor(page)
   await full.waitFor()

@@ -105,12 +105,6 @@ export class BrowserFiles implements ReaderFiles {
     return entries.map((entry) => ({ ...entry, hasPassed: entry.path.startsWith(path + PASSED) }))
   }
 
-  async forget(path: string, text: string): Promise<void> {
-    for (const version of await this.earlier(path)) {
-      if (version.text === text) await this.#perform('readwrite', (store) => store.delete(version.path))
-    }
-  }
-
   watch(_exercise: string, changed: () => void): () => void {
     const channel = new BroadcastChannel(this.#name)
     channel.onmessage = () => changed()
@@ -180,6 +174,6 @@ function open(name: string): Promise<IDBDatabase> {
 
 function describeStorageError(error: DOMException | null): string {
   return error?.name === 'QuotaExceededError'
-    ? 'Browser storage is full, so your code is not saved. Download your files, or free some space and keep typing'
+    ? 'Browser storage is full, so your code is not saved. Download your files, free some disk space, and keep typing'
     : `Browser storage is unavailable (${error?.name ?? 'unknown error'}). Copy your code before you leave this page`
 }

@@ -21,8 +21,6 @@ export interface ReaderFiles {
   onBackedUp?(backup: string, text: string): void
   /** Returns the file's automatic versions, its texts that passed and those stored by `keep`, in no particular order. */
   earlier(path: string): Promise<readonly EarlierVersion[]>
-  /** Deletes the earlier versions with this text. Only browser storage offers this; on disk they are ordinary files. */
-  forget?(path: string, text: string): Promise<void>
   /** Calls `changed` whenever a file of the exercise may have changed, with its path if known. The result unsubscribes. */
   watch(exercise: string, changed: (path?: string) => void): () => void
 }
