@@ -21,6 +21,7 @@ const LAPTOP = { width: 1366, height: 768 }
 const PHONE = { width: 390, height: 844 }
 const RACE = { path: '/01-message-passing/', example: 'oversold' }
 const OVERSOLD = readText(join(root, 'test/01-message-passing/programs/oversold.ts'))
+const KEPT_ORDER = readText(join(root, 'test/05-raft/programs/kept-order.ts'))
 const STILL = 'Ada and Grace have booked, but the theatre has only one seat.'
 
 async function open({ path, example }: Pick<SceneRow, 'path' | 'example'>, options?: BrowserContextOptions) {
@@ -127,6 +128,37 @@ test('after a slider has edited the example, a reload offers the edits and opens
   await page.getByRole('button', { name: 'Open your edits' }).waitFor()
   await page.waitForLoadState('networkidle')
   expect(await page.locator('.example .cm-editor').count()).toBe(0)
+})
+
+test('Show the original takes the slider’s number out of the example, and keeps typed edits', async () => {
+  const scene = await open({ path: '/05-raft/', example: 'kept-order' }, { reducedMotion: 'reduce' })
+  const page = scene.page()
+  const button = page.locator('[data-example="kept-order-1"] .example-button')
+  const slideAndReturn = async () => {
+    await scene.locator('.scene-knob input').fill('0')
+    await scene.getByText('drawn from your edit').waitFor()
+    expect.soft(await button.textContent()).toBe('Open your edits')
+    await press(scene, 'Show the original')
+  }
+  const storedTexts = () => page.evaluate(() => Object.values(sessionStorage).join())
+  const typeAndRun = async (text: string) => {
+    const example = await openExample(page, 'kept-order-1')
+    await replaceCode(example, text)
+    await run(example)
+    await press(example, 'Close')
+  }
+  await slideAndReturn()
+  expect(await button.textContent()).toBe('Edit and run')
+  expect(await storedTexts()).not.toContain('MACHINES_NEEDED')
+
+  await typeAndRun(`${KEPT_ORDER}// mine`)
+  await slideAndReturn()
+  expect(await button.textContent()).toBe('Open your edits')
+  expect(await storedTexts()).toMatch(/MACHINES_NEEDED = 2.*\/\/ mine/)
+
+  await typeAndRun(KEPT_ORDER.replace('MACHINES_NEEDED = 2', 'MACHINES_NEEDED = 1'))
+  await press(scene, 'Show the original')
+  expect(await storedTexts(), 'a typed number stays').toContain('MACHINES_NEEDED = 1')
 })
 
 test('the cluster of the Raft opening fits below the header, with all its controls', {
