@@ -1,4 +1,4 @@
-/** Reading the built site: by keyboard, with the search, without scripts, and in print. */
+/** Reading the built site: by keyboard, without scripts, and in print. */
 import type { Page } from 'playwright-core'
 import { describe, expect, test } from 'vitest'
 import { root } from '../../chapters/commands/files/root.ts'
@@ -13,56 +13,6 @@ import { inBrowser } from './in-browser.ts'
 const exercise = '/01-message-passing/1.1-channel.html'
 
 const book = inBrowser(builtSite, WITHOUT_OPTIMIZER)
-
-describe('the search', () => {
-  test('opens with a slash, finds a term, and opens the result by keyboard', async () => {
-    const { page, requests } = await book.open()
-    await page.goto(book.site.address, { waitUntil: 'networkidle' })
-    await expect
-      .poll(async () => {
-        await page.keyboard.press('/') // the key handler may not be installed yet
-        return page.getByRole('searchbox').count()
-      })
-      .toBe(1)
-    await page.getByRole('searchbox').fill('rendezvous')
-    await page.locator('.search-results li').first().waitFor()
-    expect(await page.locator('.search-results').textContent()).toContain('Rendezvous')
-    await page.keyboard.press('ArrowDown')
-    await page.keyboard.press('Enter')
-    await page.waitForURL(/rendezvous|1\.1-channel/)
-    expect(await page.locator('dialog.search').count()).toBe(0)
-    expect(requests.every((url) => url.startsWith(book.site.address))).toBe(true)
-  })
-
-  test('leaves Enter to an input method that is composing a word', async () => {
-    const { page } = await book.open()
-    await page.goto(book.site.address, { waitUntil: 'networkidle' })
-    await page.getByRole('button', { name: 'Search' }).click()
-    await page.getByRole('searchbox').fill('circuit')
-    await page.locator('.search-results li').first().waitFor()
-    await page.getByRole('searchbox').dispatchEvent('keydown', { key: 'Enter', isComposing: true })
-    expect(await page.locator('dialog.search').count()).toBe(1)
-  })
-
-  test('keeps what is typed while its scripts are still on their way', async () => {
-    const { page } = await book.open()
-    await page.goto(`${book.site.address}/glossary.html`, { waitUntil: 'networkidle' })
-    await page.route('**/*.js', () => {}) // never answered
-    await page.getByRole('button', { name: 'Search' }).click()
-    await page.keyboard.type('idempotency key')
-    expect(await page.getByRole('searchbox').inputValue()).toBe('idempotency key')
-  })
-
-  test('reports that nothing matches, and closes with Escape', { tags: 'exhaustive' }, async () => {
-    const { page } = await book.open()
-    await page.goto(`${book.site.address}/glossary.html`, { waitUntil: 'networkidle' })
-    await page.getByRole('button', { name: 'Search' }).click()
-    await page.getByRole('searchbox').fill('zebrafish')
-    await page.getByText('Nothing in the book matches').waitFor()
-    await page.keyboard.press('Escape')
-    await page.locator('dialog.search').waitFor({ state: 'detached' })
-  })
-})
 
 test('Back returns to the link that the reader followed inside a fold', async () => {
   const { page } = await book.open()

@@ -9,12 +9,18 @@ import type { Search, SearchResult } from '../search-query.ts'
 
 const emit = defineEmits<(event: 'close') => void>()
 
+/** Besides the characters, these keys edit the query. `Dead` begins a letter with an accent. */
+const EDITING_KEYS = ['Backspace', 'Delete', 'ArrowLeft', 'ArrowRight', 'Dead']
+
 const router = useRouter()
 const dialog = useTemplateRef<HTMLDialogElement>('dialog')
+const field = useTemplateRef<HTMLInputElement>('field')
 const search = shallowRef<Search>()
 const query = ref('')
 const notice = ref('Loading the search index…')
 const results = computed(() => (query.value.trim() === '' ? [] : (search.value?.(query.value) ?? [])))
+/** A drag from the field to the backdrop also ends with a click on the backdrop. */
+const isPressedOnBackdrop = ref(false)
 /** The query at the last Enter, which may have been pressed before the index arrived. */
 let submitted: string | undefined
 
@@ -47,6 +53,11 @@ function move(event: KeyboardEvent, by: 1 | -1): void {
   event.preventDefault()
 }
 
+/** Returns the focus from a result to the field, which then receives the key. */
+function resumeTyping({ key }: KeyboardEvent): void {
+  if (key.length === 1 || EDITING_KEYS.includes(key)) field.value?.focus()
+}
+
 function goToFirst(): void {
   submitted = query.value
   const first = results.value[0]
@@ -61,11 +72,14 @@ function goToFirst(): void {
       class="search"
       aria-label="Search the book"
       @close="emit('close')"
-      @click.self="emit('close')"
+      @pointerdown="isPressedOnBackdrop = $event.target === dialog"
+      @click.self="isPressedOnBackdrop && emit('close')"
+      @keydown="resumeTyping"
       @keydown.down="move($event, 1)"
       @keydown.up="move($event, -1)"
     >
       <input
+        ref="field"
         v-model="query"
         type="text"
         role="searchbox"
