@@ -42,7 +42,7 @@ export function predictContainer(md: MarkdownRenderer): void {
       const token = state.push('predict', '', 0)
       token.map = [startLine, end + 1]
       try {
-        token.content = render(md, question, lines, page)
+        token.content = render(md, question, lines, page, startLine)
       } catch (cause) {
         throw new Error(`docs/${page.relativePath}: the prediction "${question}": ${errorMessage(cause)}`, { cause })
       }
@@ -54,7 +54,13 @@ export function predictContainer(md: MarkdownRenderer): void {
   md.renderer.rules.predict = (tokens, index) => tokens[index]?.content ?? ''
 }
 
-function render(md: MarkdownRenderer, question: string, lines: readonly string[], page: Page): string {
+function render(
+  md: MarkdownRenderer,
+  question: string,
+  lines: readonly string[],
+  page: Page,
+  startLine: number,
+): string {
   const playgrounds = lines.filter((line) => PLAYGROUND.test(line))
   if (playgrounds.length !== 1) throw new Error(`it needs one <MinikvPlayground … /> line, got ${playgrounds.length}`)
   const answerLines = lines.filter((line) => !PLAYGROUND.test(line))
@@ -71,5 +77,5 @@ function render(md: MarkdownRenderer, question: string, lines: readonly string[]
     `<template #run>${playgrounds[0]}</template>`,
   ]
   const right = answers.findIndex((answer) => answer.right)
-  return `<Prediction :count="${answers.length}" :right="${right}">${slots.join('')}</Prediction>\n`
+  return `<Prediction :count="${answers.length}" :right="${right}" :line="${startLine}">${slots.join('')}</Prediction>\n`
 }

@@ -87,7 +87,7 @@ export function quizContainer(md: MarkdownRenderer): void {
       const quiz = readOnPage(question, lines, page)
       const token = state.push('quiz', '', 0)
       token.map = [startLine, end + 1]
-      token.content = openingHtml(md, quiz, page)
+      token.content = openingHtml(md, quiz, page, startLine)
       // The diagram becomes an ordinary fence token, in the component's default slot.
       state.md.block.tokenize(state, startLine + 1, startLine + 1 + quiz.diagram.length)
       state.push('quiz', '', 0).content = '</Quiz>\n'
@@ -112,12 +112,12 @@ function readOnPage(question: string, lines: readonly string[], page: QuizPage):
   }
 }
 
-function openingHtml(md: MarkdownRenderer, quiz: Quiz, page: QuizPage): string {
+function openingHtml(md: MarkdownRenderer, quiz: Quiz, page: QuizPage, line: number): string {
   const inline = (text: string) => md.renderInline(text, { ...page })
   const right = quiz.answers.map((answer) => answer.right)
   const slots = quiz.answers.flatMap((answer, index) => [
     `<template #answer-${index}>${inline(answer.text)}</template>`,
     `<template #explanation-${index}>${inline(answer.explanation)}</template>`,
   ])
-  return `<Quiz :right="${JSON.stringify(right)}"><template #question>${inline(quiz.question)}</template>${slots.join('')}`
+  return `<Quiz :right="${JSON.stringify(right)}" :line="${line}"><template #question>${inline(quiz.question)}</template>${slots.join('')}`
 }

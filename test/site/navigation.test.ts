@@ -191,7 +191,7 @@ test('the place stays while the layout above it changes, until something else sc
   await scrollTo(page, '#step-5a-6')
   await reload(page)
   await page.waitForLoadState('networkidle')
-  await page.addStyleTag({ content: '* { overflow-anchor: none }' }) // as in Safari 17
+  await page.addStyleTag({ content: '* { overflow-anchor: none }' }) // as in Safari 18.4
   const top = await topOf(page, '#step-5a-6')
   await grow(300)
   expect(await topOf(page, '#step-5a-6')).toBeCloseTo(top, -1)
@@ -258,4 +258,23 @@ test('on a phone, Tab stays out of the text behind the contents, and Escape retu
   await button.press('Enter')
   await page.setViewportSize({ width: 1280, height: 844 })
   await page.locator('main:not([inert])').waitFor()
+})
+
+test.each([
+  ['a quiz', '/01-message-passing/minikv.html', '.quiz input', ':checked'],
+  ['a prediction', '/02-serialization/minikv.html', '.prediction .quiz input', ':checked'],
+  ['evidence', '/01-message-passing/1.7-door-access.html', '.sequence-step[role=button]', '[aria-pressed=true]'],
+])('the answer to %s is still chosen after a link and Back', async (_, path, selector, chosenState) => {
+  const { page } = await book.open({ reducedMotion: 'reduce' })
+  await settle(page, book.site.address + path)
+  const answers = page.locator(selector)
+  const chosen = () =>
+    answers.evaluateAll((all, state) => all.flatMap((each, index) => (each.matches(state) ? [index] : [])), chosenState)
+  await expect.poll(() => answers.nth(1).press('Space').then(chosen)).toEqual([1])
+  const title = await page.locator('h1').innerText()
+  await page.locator('a[rel=next]').click()
+  await expect.poll(() => page.locator('h1').innerText()).not.toBe(title)
+  expect(await chosen(), 'the next page has its own answers').toEqual([])
+  await page.goBack()
+  await expect.poll(chosen).toEqual([1])
 })

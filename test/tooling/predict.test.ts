@@ -18,7 +18,7 @@ const render = (...lines: string[]) =>
 
 test('a prediction has its answers, their explanations and its playground as slots', () => {
   const html = render(...ANSWERS, '', TAG)
-  expect(html).toMatch(/^<Prediction :count="2" :right="1"><template #question>How many\?/)
+  expect(html).toMatch(/^<Prediction :count="2" :right="1" :line="0"><template #question>How many\?/)
   expect(html).toContain('<template #answer-1><code>Two</code></template><template #explanation-1>Why.</template>')
   expect(html).toContain(`<template #run>${TAG}</template></Prediction>\n<p>After.</p>`)
 })

@@ -74,7 +74,7 @@ describe('in a page', () => {
     const html = md.render(`::: quiz Is \`a\` *right*?\n${answers.join('\n')}\n:::\n\nAfter.`, {
       relativePath: 'page.md',
     })
-    expect(html).toContain('<Quiz :right="[false,true]">')
+    expect(html).toContain('<Quiz :right="[false,true]" :line="0">')
     expect(html).toContain('<template #question>Is <code>a</code> <em>right</em>?</template>')
     expect(html).toContain('<template #answer-1>The right one</template>')
     expect(html).toContain('<template #explanation-0>Why it is wrong.</template>')
@@ -86,7 +86,7 @@ describe('in a page', () => {
       `::: quiz Why?\n\`\`\`diagram cells\nrow: 1 | 2\n\`\`\`\n${answers.join('\n')}\n:::\n`,
       {},
     )
-    expect(html).toMatch(/^<Quiz :right="\[false,true\]">.*row: 1 \| 2.*<\/Quiz>\n$/s)
+    expect(html).toMatch(/^<Quiz :right="\[false,true\]" :line="0">.*row: 1 \| 2.*<\/Quiz>\n$/s)
   })
 
   test('a quiz may follow a paragraph without a blank line', () => {

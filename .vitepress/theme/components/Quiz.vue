@@ -4,15 +4,16 @@
  * explanations. Without scripts and in print, the explanations are in a collapsed block below. The default slot
  * holds the question's diagram.
  */
-import { computed, nextTick, ref, useId } from 'vue'
+import { computed, nextTick, useId } from 'vue'
 import { announce } from '../announce.ts'
+import { useChosenAnswer } from '../chosen-answers.ts'
 
-const { right } = defineProps<{ readonly right: readonly boolean[] }>()
+const { right, line } = defineProps<{ readonly right: readonly boolean[]; readonly line: number }>()
 
 const MOVES: Readonly<Record<string, number>> = { ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1 }
 
 const id = useId()
-const chosen = ref<number>()
+const chosen = useChosenAnswer(line)
 const solved = computed(() => chosen.value !== undefined && right[chosen.value] === true)
 const shows = (index: number) => chosen.value === index || solved.value
 const inputOf = (index: number) => document.getElementById(`${id}-${index}`)

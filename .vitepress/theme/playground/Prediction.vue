@@ -4,12 +4,13 @@
  * playground opens when the run reaches its outcome, or when the reader opens it.
  */
 import { provide, ref, useId } from 'vue'
+import { useChosenAnswer } from '../chosen-answers.ts'
 import { onOutcomeKey } from './outcome.ts'
 
-defineProps<{ readonly count: number; readonly right: number }>()
+const { line } = defineProps<{ readonly count: number; readonly right: number; readonly line: number }>()
 
 const id = useId()
-const chosen = ref<number>()
+const chosen = useChosenAnswer(line)
 const isOpen = ref(false)
 provide(onOutcomeKey, () => {
   isOpen.value = true
