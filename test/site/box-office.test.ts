@@ -55,6 +55,18 @@ describe('the seat map', { timeout: 180_000 }, () => {
     expect(await ben.locator('b').count()).toBe(0)
   })
 
+  test('asks for a name that is missing, and sends no order without it', async () => {
+    const page = await open()
+    for (const name of ['', '  ']) {
+      await page.getByLabel('Your name').fill(name)
+      await press(page, 'Row B, seat 7,')
+      expect(await page.locator('#reply').innerText()).toBe('Enter your name, and then choose a seat.')
+    }
+    await page.getByLabel('Your name').fill('Grace')
+    await press(page, 'Row B, seat 7,')
+    await expectText(page, 'reply', 'Seat B7 is yours.')
+  })
+
   gateRuns().each(['light', 'dark'] as const)(
     'fits a phone, and is accessible, in the %s theme',
     async (colorScheme) => {
