@@ -72,6 +72,24 @@ test('Knight Capital, 2012: a server with the old program keeps buying, unless t
   await expect.poll(sentence).toContain('Server 8 reads field 3')
 })
 
+test('Knight Capital, 2012: a server’s text fits its card at every width', async () => {
+  const { page, sentence, begin, press, choose } = await openOutage('knight-2012')
+  await begin('Send each server an order')
+  await expect.poll(sentence).toContain('Server 8 reads field 3')
+  await choose('field 4, never used', 'Server 8 still has the old program')
+  await press('Send each server an order', 'Server 8 doesn’t know field 4')
+  const overflowing = (cards: Element[]) =>
+    cards.flatMap((card) => {
+      const endPx = card.getBoundingClientRect().right - Number.parseFloat(getComputedStyle(card).paddingRight)
+      const sticksOut = (part: Element) => part.getBoundingClientRect().left + part.scrollWidth > endPx
+      return [...card.children].filter(sticksOut).map((part) => part.textContent)
+    })
+  for (const width of [320, 390, 600, 768, 1024, 1280]) {
+    await page.setViewportSize({ width, height: 800 })
+    expect.soft(await page.locator('.flag-servers li').evaluateAll(overflowing), `at ${width} pixels`).toEqual([])
+  }
+})
+
 test('OpenAI, 2023: a link restores the figure’s state', async () => {
   const { page, sentence } = await openOutage('openai-2023')
   await page.goto(`${book.site.address}/outages/openai-2023.html?cancelled=forget-0`)

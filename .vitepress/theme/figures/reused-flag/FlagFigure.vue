@@ -62,7 +62,7 @@ const keys: readonly Key[] = [
       <ol class="flag-servers">
         <li v-for="({ program, flag, ordered, bought, goesOn }, server) in now.servers" :key="server" :class="{ 'is-old': program === 'old', 'goes-on': goesOn }">
           <p><b>{{ server + 1 }}</b> <span>{{ program }}</span></p>
-          <p class="flag-meaning">{{ ordered === 0 ? '' : `${now.flagNumber}: ${flag ? MEANINGS[flag] : 'unknown'}` }}</p>
+          <p class="flag-meaning">{{ ordered === 0 ? '' : `${now.flagNumber}: ${flag ? MEANINGS[flag] : 'skipped'}` }}</p>
           <p class="flag-bought" :class="{ 'is-wrong': bought > ordered }"><b>{{ formatNumber(bought) }}</b> bought</p>
           <button type="button" :aria-label="`${program === 'old' ? 'install the new program on' : 'remove the new program from'} server ${server + 1}`" @click="act({ kind: 'exchange', server })">{{ program === 'old' ? 'Install' : 'Remove' }}</button>
         </li>
