@@ -36,14 +36,14 @@ beforeAll(() => {
   solution = local.site.read('solutions/01-message-passing/channel.ts')
 })
 
-test('style sheets have the prefixes that Safari 17 needs, and no syntax that it lacks', async () => {
+test('style sheets have the prefixes that Safari 18.4 needs, and no syntax that it lacks', async () => {
   const served = async (sheet: string) => {
     const url = `${local.site.address}/@fs${local.site.root}/.vitepress/theme/${sheet}?direct`
     return (await fetch(url, { headers: { accept: 'text/css' } })).text()
   }
   expect(await served('styles/code.css')).toMatch(/\.remove \{[^}]*-webkit-user-select: none/)
-  expect(local.site.read('.vitepress/theme/scenes/scene.css')).toContain('light-dark(')
-  expect(await served('scenes/scene.css')).toMatch(/--scene-velvet: (?!light-dark)/)
+  expect(local.site.read('.vitepress/theme/figures/formats/bytes.css')).toContain('decoration: underline wavy 1px')
+  expect(await served('figures/formats/bytes.css')).toContain('text-decoration-thickness: 1px')
 })
 
 test('a page says that it is being compiled, until its text replaces the notice', async () => {

@@ -44,7 +44,7 @@ test('on a wide screen the editor is beside the text, until the reader moves it 
   expect(await isBesideText()).toBe(false)
 })
 
-test('without scroll anchoring, as in Safari 17, the text stays in place while the editor and the scenes load', async () => {
+test('without scroll anchoring, as in Safari 18.4, the text stays in place while the editor and the scenes load', async () => {
   const { page } = await book.openWithoutTypes()
   await page.setViewportSize({ width: 1440, height: 900 })
   const held = new Promise<Route>((resolve) => void page.route('**/ExerciseWorkspace*.js', resolve))
