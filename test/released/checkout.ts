@@ -25,6 +25,19 @@ export function extractRelease(commit: string, more: readonly string[] = []): st
   return folder
 }
 
+/** Returns a `node_modules` with the packages that a reader of this release has. All tests share it. */
+export function packagesOf(commit: string): string {
+  const folder = sharedBuild(`packages-${commit}`, (draft) => {
+    unpack(draft, commit, ['package.json', 'package-lock.json', '.npmrc', 'chapters/commands/lesson-packages'])
+    const own = Object.entries(process.env).filter(([name]) => name !== 'npm_config_allow_scripts') // npm ci rejects it
+    const NODE_EXTRA_CA_CERTS = process.env.DOWNLOAD_CA_CERTS ?? process.env.NODE_EXTRA_CA_CERTS // .ci/run renames it
+    const env = { ...Object.fromEntries(own), NODE_EXTRA_CA_CERTS }
+    const args = ['ci', '--omit=dev', '--ignore-scripts', '--prefer-offline']
+    execFileSync('npm', args, { cwd: draft, env, stdio: 'pipe' })
+  })
+  return join(folder, 'node_modules')
+}
+
 function hasCommit(commit: string): boolean {
   const { status, error, stderr } = spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root })
   if (status === 0 || process.env.CI === undefined) return status === 0
@@ -32,8 +45,11 @@ function hasCommit(commit: string): boolean {
 }
 
 function extractInto(folder: string, commit: string, more: readonly string[]): void {
-  const paths = ['package.json', 'tsconfig.json', 'solutions', 'chapters', ...more]
+  unpack(folder, commit, ['package.json', 'tsconfig.json', 'solutions', 'chapters', ...more])
+  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'), 'junction')
+}
+
+function unpack(folder: string, commit: string, paths: readonly string[]): void {
   const input = execFileSync('git', ['archive', commit, ...paths], { cwd: root, maxBuffer: 2 ** 28 })
   execFileSync('tar', ['-x', '-C', folder], { input })
-  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'), 'junction')
 }
