@@ -75,7 +75,7 @@ test('Enter after a name that is typed in full starts a new line', {
 })
 
 test(
-  'Enter after a keyword starts a new line, also if the list of completions opens at its last letter',
+  'Enter after a keyword starts a new line, even if the list of completions opens at its last letter',
   async () => {
     const { page } = await openExercise(CHANNEL)
     await loadTypes(page)
