@@ -15,9 +15,9 @@ export function nameOf(task: Named): string {
 }
 
 /**
- * Returns a pattern for the names that contain `text`, ignoring case. Colons before spaces are optional, because Vitest
- * joins a check's groups with spaces only.
+ * Returns a pattern for the names that contain `text`, ignoring case. A space, with or without a colon, matches any
+ * separator of groups: reports use `: `, Vitest uses ` > `, and the page's runner uses a space.
  */
 export function namePattern(text: string): RegExp {
-  return new RegExp(text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&').replaceAll(/:(?: |$)| /g, ':? '), 'i')
+  return new RegExp(text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&').replaceAll(/:(?: |$)| /g, '(?::| >)? '), 'i')
 }

@@ -16,8 +16,8 @@ export function nameFilter(pattern: string | undefined, title: string): NameFilt
   const selectsAll = expression.test(title) && !/\$|\(\?/.test(source)
   const isText = !selectsAll && !/[\\^$.*+?()[\]{}|]/.test(source)
   // The runner takes a final colon for the end of a group's name.
-  const text = isText ? withoutOverlap(`${title} `, source).replace(/:+$/, '') : ''
-  return { text: text || undefined, selectsAll, selects: (name) => expression.test(`${title} ${name}`) }
+  const text = isText ? withoutOverlap(`${title} > `, source).replace(/:+$/, '') : ''
+  return { text: text || undefined, selectsAll, selects: (name) => expression.test(`${title} > ${name}`) }
 }
 
 /** Removes the longest start of `text` with which `prefix` ends, because a match may begin there. */

@@ -17,6 +17,8 @@ const HELPER = `${CHAPTER}/my-sign.ts`
 const PASS = { state: 'passed', passed: 1, failed: 0 } as const
 const NONE_BEGUN = /found none/
 const OURS = /our reference code/
+/** Vitest looks for its configuration only in the current folder. */
+const CONFIG = ['--config', '../../vitest.config.ts']
 
 type State = 'untouched' | 'right' | 'regressed'
 
@@ -37,13 +39,13 @@ const EXERCISE_WAYS: readonly Way[] = [
     args: ['run', '2.1-zigzag.test.ts'],
     untouched: [1, /To begin it, edit .*varint\.ts.*--project reference/s],
   },
-  { args: ['run', 'varint.ts'], cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
+  { args: ['run', 'varint.ts', ...CONFIG], cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
   { args: ['run', 'my-sign'], untouched: [1, /No test files found/] },
-  { args: ['run', '-t', 'Varints zigzag'], untouched: [0, NONE_BEGUN] },
+  { args: ['run', '-t', 'Varints > zigzag'], untouched: [0, NONE_BEGUN] },
   { args: ['run', '-u'], untouched: [0, NONE_BEGUN] },
   { args: ['run', '--changed'], untouched: [0, OURS] },
   { args: ['run', '--since-last-run'], inGate: 'regressed', untouched: [0, NONE_BEGUN] },
-  { args: ['related', 'varint.ts', '--run'], cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
+  { args: ['related', 'varint.ts', '--run', ...CONFIG], cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
   {
     args: ['run', `${MINE}/own.test.ts`],
     inGate: 'regressed',
@@ -56,7 +58,7 @@ const EXERCISE_WAYS: readonly Way[] = [
 
 const MINIKV_WAYS: readonly Way[] = [
   { args: ['run'], untouched: [0, NONE_BEGUN] },
-  { args: ['run', 'main.ts'], cwd: MINE, untouched: [0, NONE_BEGUN] },
+  { args: ['run', 'main.ts', ...CONFIG], cwd: MINE, untouched: [0, NONE_BEGUN] },
   { args: ['run', '-t', 'DEL'], untouched: [0, NONE_BEGUN] },
   { args: ['run', '--changed'], untouched: [0, OURS] },
 ]
