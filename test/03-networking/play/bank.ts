@@ -1,4 +1,5 @@
 /** Charges a card through three faults, on real sockets. With `--obvious`, it does so without `BankClient`. */
+import '../../../chapters/commands/require-node.mjs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Pool } from 'undici'
 import { BankClient } from '#networking/bank-client.node'

@@ -2,6 +2,7 @@
  * `npx tsx test/07-key-value-service/play/increments.ts` increments a counter in the cluster that `npm run kv` started,
  * for `--seconds` (default: 20). It then prints the outcomes and the final count.
  */
+import '../../../chapters/commands/require-node.mjs'
 import { parseArgs } from 'node:util'
 import { connectClient } from '#key-value-service/client/client.node'
 import { RpcError } from '#networking/rpc/status'

@@ -2,6 +2,7 @@
  * `npx tsx test/07-key-value-service/play/pipelines.ts` simulates three nodes with 2,000 orders in flight each, and one
  * pipeline per node that totals what customers owe. The nodes crash and restart in turn.
  */
+import '../../../chapters/commands/require-node.mjs'
 import { runPipelines } from '../fixtures/three-pipelines.ts'
 
 const { outcomes, pipelines } = await runPipelines({ inFlight: 2_000, orders: 15_000, log: console.log })

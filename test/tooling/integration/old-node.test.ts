@@ -30,6 +30,7 @@ test.for([
   'npm run --silent lint',
   'npx vitest run',
   'npx tsx test/show.ts five-senders',
+  'npx tsx test/03-networking/play/bank.ts',
   'node chapters/commands/quorum.mjs --help',
   'node --import tsx chapters/update/take.ts . HEAD',
 ])('%s names the Node that it needs', { timeout }, (line, context) => {
