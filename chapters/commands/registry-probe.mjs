@@ -39,7 +39,7 @@ npm retries for some minutes, and then falls back on its cache. Ctrl+C stops it.
 
 /**
  * Resolves with what went wrong, if anything. npm sends the ping, so its registry, proxy and certificates apply. `cache`
- * must be a new folder, because npm 10.8 returns an earlier response if a ping fails.
+ * must be a new folder, so that npm can't answer a failed ping with an earlier response.
  */
 function ping(cache, options) {
   const args = [options.env.npm_execpath, 'ping', ...PING_FLAGS, `--cache=${cache}`, `--logs-dir=${cache}`]

@@ -15,7 +15,7 @@ export interface FunctionBody {
   readonly start: number
 }
 
-const target = ts.ScriptTarget.ES2023
+const target = ts.ScriptTarget.Latest
 
 type Bodied = ts.FunctionDeclaration | ts.MethodDeclaration | ts.AccessorDeclaration
 

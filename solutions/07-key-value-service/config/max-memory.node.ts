@@ -49,7 +49,7 @@ export function limitHeapGrowth(): void {
 
 function readMemoryLimits(): MemoryLimits {
   return {
-    // without a cgroup limit, `constrainedMemory` returns 0, undefined or a huge number, depending on the Node version
+    // without a cgroup limit, `constrainedMemory` returns 0 or a huge number
     sharedBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),
     processBytes: resourceLimitBytes(readProcFile('limits'), readProcFile('status')),
     heapBytes: getHeapStatistics().heap_size_limit,

@@ -162,13 +162,7 @@ export class EtcdWatcher {
   }
 
   #deliver({ events, header, created }: WatchResponse): void {
-    const byRevision = new Map<Revision, WatchResponse['events'][number][]>()
-    for (const event of events) {
-      const revision = event.kv?.modRevision ?? 0
-      const others = byRevision.get(revision)
-      if (others === undefined) byRevision.set(revision, [event])
-      else others.push(event)
-    }
+    const byRevision = Map.groupBy(events, ({ kv }) => kv?.modRevision ?? 0)
     for (const [revision, changed] of byRevision)
       if (revision > this.#revision) this.#deliverRevision(revision, changed)
     // A response without events is a progress notification: all events up to its revision have been sent. The first

@@ -67,7 +67,7 @@ export class NodeProcess {
 
   write(line: string): void {
     const { stdin } = this.#child
-    // Some line readers, such as that of newer versions of Node, would split the JSON at these characters.
+    // Some line readers, such as Node's, would split the JSON at these characters.
     stdin?.write(`${line.replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')}\n`)
     if ((stdin?.writableLength ?? 0) <= UNREAD_BYTES_MAX) return
     this.#options.onProblem('a node reads its messages', `left more than ${UNREAD_BYTES_MAX} bytes of its input unread`)

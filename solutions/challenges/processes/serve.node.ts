@@ -21,7 +21,7 @@ export async function serve(program: NodeProgram): Promise<void> {
   }
 }
 
-/** In newer versions of Node, `node:readline` also ends a line at U+2028, which JSON allows inside a string. */
+/** `node:readline` also ends a line at U+2028, which JSON allows inside a string. */
 async function* inputLines(): AsyncGenerator<string> {
   let unfinished = ''
   for await (const chunk of process.stdin.setEncoding('utf8')) {
