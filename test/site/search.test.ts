@@ -75,6 +75,12 @@ describe('the search', () => {
     expect(await page.getByRole('searchbox').inputValue()).toBe('circuit b')
   })
 
+  test('keeps the focus on a result at a shortcut, such as the one that copies', async () => {
+    const page = await searchFor('circuits')
+    for (const key of ['ArrowDown', 'Control+c']) await page.keyboard.press(key)
+    expect(await page.locator('.search-results a:focus').count()).toBe(1)
+  })
+
   test('reports that nothing matches, and closes with Escape', { tags: 'exhaustive' }, async () => {
     const { page } = await book.open()
     await page.goto(`${book.site.address}/glossary.html`, { waitUntil: 'networkidle' })

@@ -54,8 +54,9 @@ function move(event: KeyboardEvent, by: 1 | -1): void {
 }
 
 /** Returns the focus from a result to the field, which then receives the key. */
-function resumeTyping({ key }: KeyboardEvent): void {
-  if (key.length === 1 || EDITING_KEYS.includes(key)) field.value?.focus()
+function resumeTyping({ key, ctrlKey, metaKey, altKey }: KeyboardEvent): void {
+  const isShortcut = metaKey || (ctrlKey && !altKey) // Windows reports AltGr as Ctrl and Alt
+  if ((key.length === 1 && !isShortcut) || EDITING_KEYS.includes(key)) field.value?.focus()
 }
 
 function goToFirst(): void {
