@@ -21,7 +21,11 @@ import { seedOf } from '../../chapters/commands/command-line.ts'
 import { readBook } from '../../chapters/commands/contents/exercises.ts'
 import type {} from '../../chapters/commands/exercise-runner/check-meta.ts' // declares the values that a check can inject
 import { entryPoints } from '../../chapters/commands/exercise-runner/entry-points.ts'
-import { onReadersFiles, viteTransformOptions } from '../../chapters/commands/exercise-runner/settings.ts'
+import {
+  onReadersFiles,
+  viteTransformOptions,
+  withoutModuleCache,
+} from '../../chapters/commands/exercise-runner/settings.ts'
 import { root } from '../../chapters/commands/files/root.ts'
 import { selfCheckConfig } from '../../chapters/commands/self-check/config.ts'
 import { selectWork } from '../../chapters/commands/self-check/selection.ts'
@@ -73,6 +77,7 @@ function withIntegration({ test, plugins = [], ...vite }: Project): TestProjectI
 const forAuthors: ViteUserConfig = {
   ...viteTransformOptions,
   test: {
+    ...withoutModuleCache,
     pool: 'threads',
     maxWorkers: '100%', // the book's tests often wait for other processes
     globalSetup: 'test/harness/shared-builds.ts',
@@ -87,6 +92,7 @@ const forAuthors: ViteUserConfig = {
         resolve: { ...viteTransformOptions.resolve, alias: entryPoints(root) },
         plugins: [constantExports],
         test: {
+          ...withoutModuleCache,
           name: 'reference',
           include: ['test/[0-9][0-9]-*/**/*.test.ts', 'test/{service,client,sim,challenges,minikv,smoke}/**/*.test.ts'],
           isolate: false,
@@ -101,6 +107,7 @@ const forAuthors: ViteUserConfig = {
       withIntegration({
         ...viteTransformOptions,
         test: {
+          ...withoutModuleCache,
           name: 'book',
           include: ['test/tooling/**/*.test.ts', 'test/figures/**/*.test.ts'],
           isolate: false,
@@ -114,6 +121,7 @@ const forAuthors: ViteUserConfig = {
         extends: false,
         test: {
           pool: 'threads',
+          ...withoutModuleCache,
           name: 'site',
           include: ['test/site/**/*.test.ts'],
           globalSetup: 'test/site/builds.ts',

@@ -28,7 +28,7 @@ import { onDisk } from './on-disk.ts'
 import { describeRun, resultOf } from './outcome.ts'
 import type { CheckReport } from './report.ts'
 import { PageOrder } from './sequencer.ts'
-import { durations, onReadersFiles, viteTransformOptions } from './settings.ts'
+import { durations, onReadersFiles, viteTransformOptions, withoutModuleCache } from './settings.ts'
 import { toRawCheckResult, toRawRunResult } from './vitest-result.ts'
 
 const instancesMax = 4
@@ -164,6 +164,7 @@ async function start(root: string, { exercise, side, inspectPort }: CheckRequest
 
 /** Loading `vitest.config.ts` would take longer than most checks. */
 const withoutConfigFile: CliOptions = {
+  ...withoutModuleCache,
   config: false,
   sequence: { sequencer: PageOrder },
   update: 'none',

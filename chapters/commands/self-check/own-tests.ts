@@ -5,7 +5,7 @@ import { normalizePath } from 'vite'
 import type { Plugin, TestProjectInlineConfiguration } from 'vitest/config'
 import { readBook } from '../contents/exercises.ts'
 import { entryPoints } from '../exercise-runner/entry-points.ts'
-import { viteTransformOptions } from '../exercise-runner/settings.ts'
+import { viteTransformOptions, withoutModuleCache } from '../exercise-runner/settings.ts'
 import { isProgramEntry, isTestEntry } from '../minikv/folder.ts'
 import { isEdited } from '../progress/recheck.ts'
 
@@ -43,6 +43,7 @@ export function ownTestsProject(root: string): TestProjectInlineConfiguration {
     resolve: { ...viteTransformOptions.resolve, alias: entryPoints(root) },
     plugins: [begunExercises(root)],
     test: {
+      ...withoutModuleCache,
       name: OWN_TESTS,
       include: ['chapters/**/*.{test,spec}.?(c|m)[jt]s?(x)'],
       exclude: ['**/node_modules/**', '**/*.mine-backup*/**', '**/.*', '**/.*/**', ...forNodeRunner],
