@@ -136,7 +136,7 @@ test.for(['0.19.0', '0.8.0'])(
   },
 )
 
-test('a reader of 0.19.0 is told to install, and then has the same progress', { timeout: 600_000 }, (context) => {
+test('a reader of 0.19.0 gets the install command, and keeps their progress', { timeout: 600_000 }, (context) => {
   notOnWindows(context, 'needs a shell to run npm')
   if (sharedRelease(commitOf('0.19.0')) === undefined) context.skip('the git history lacks release 0.19.0')
   const root = cloneOf(commitOf('0.19.0'))
