@@ -1,6 +1,6 @@
 // Exercise 3.1 is optional. The chapter's own task is in chapters/minikv/: see docs/03-networking/minikv.md.
 // Read docs/03-networking/3.1-framing.md, fill in each `unimplemented` body, and run `npm run check 3.1`.
-// Stub 70ec1d27: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub dfd896ee: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * Splits a byte stream into lines. Each line ends with `\n`, or with `\r\n` as
@@ -97,7 +97,7 @@ export class Lines {
  */
 function linesIn(text: string): readonly string[] {
   const lines: string[] = []
-  for (let at = 0; at < text.length;) {
+  for (let at = 0; at < text.length; ) {
     const end = text.indexOf('\n', at)
     lines.push(text.slice(at, text[end - 1] === '\r' ? end - 1 : end))
     at = end + 1

@@ -1,6 +1,6 @@
 // Incident 6.8. This service has a bug. Find it, and fix it.
 // Read docs/06-resilience/6.8-car-park.md, and test your code with `npm run check 6.8`.
-// Stub 7739f175: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub af92ce96: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * Decides whether a car park's barrier opens. The barrier calls a balancer,
@@ -74,7 +74,7 @@ export function startBalancer(hosts: readonly string[]): object {
   let turn = 0
 
   async function watch(host: string): Promise<never> {
-    for (let misses = 0; ;) {
+    for (let misses = 0; ; ) {
       await sleep(POLL_INTERVAL_MS)
       const url = `http://${host}/status`
       const [status] = await call('GET', url, POLL_TIMEOUT_MS)

@@ -87,7 +87,7 @@ export class Lines {
    */
   #tooLongAt(bytes: Uint8Array): number | undefined {
     let lineBytes = this.#begun.length
-    for (let at = 0; at < bytes.length;) {
+    for (let at = 0; at < bytes.length; ) {
       const found = bytes.indexOf(LF, at)
       const end = found === -1 ? bytes.length : found
       if (lineBytes + end - at > this.#lineBytesMax) return at
@@ -104,7 +104,7 @@ export class Lines {
  */
 function linesIn(text: string): readonly string[] {
   const lines: string[] = []
-  for (let at = 0; at < text.length;) {
+  for (let at = 0; at < text.length; ) {
     const end = text.indexOf('\n', at)
     lines.push(text.slice(at, text[end - 1] === '\r' ? end - 1 : end))
     at = end + 1

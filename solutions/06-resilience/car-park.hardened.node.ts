@@ -70,7 +70,7 @@ export function startBalancer(hosts: readonly string[]): object {
   let turn = 0
 
   async function watch(host: string): Promise<never> {
-    for (let misses = 0; ;) {
+    for (let misses = 0; ; ) {
       await sleep(POLL_INTERVAL_MS)
       const url = `http://${host}/status`
       const [status] = await call('GET', url, POLL_TIMEOUT_MS)

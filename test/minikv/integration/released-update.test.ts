@@ -145,8 +145,8 @@ test('a reader of 0.19.0 gets the install command, and keeps their progress', { 
   const lesson = 'chapters/02-serialization/put-request.ts'
   writeFileSync(join(root, lesson), read('solutions/02-serialization/put-request.ts'))
   npm('check', '2.8')
-  npm('minikv', 'start', '7a.1') // membership.ts, a given file, has another format since
-  // An editor has saved these stubs. The first has a bigint, and the book has reformatted the others since.
+  npm('minikv', 'start', '7a.1')
+  // An editor has saved these stubs. The first has a bigint, and the formatter's latest version would change the others.
   for (const stub of ['02-serialization/varint.ts', '03-networking/lines.ts', '06-resilience/car-park.node.ts'])
     appendFileSync(join(root, 'chapters', stub), '\n')
 
