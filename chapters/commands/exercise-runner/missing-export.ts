@@ -30,7 +30,7 @@ export function exportsIn(text: string): readonly string[] {
 export function findMissingExport(text: string, expected: readonly string[], error: string): MissingExport | undefined {
   if (/^[ \t]*export *\*/m.test(text)) return undefined
   const exported = exportsIn(text)
-  const [, called] = /([\w$]+)\)? is not a (?:function|constructor)/.exec(error) ?? []
+  const [, called] = /(?<![\w$])([\w$]+)\)? is not a (?:function|constructor)/.exec(error) ?? []
   for (const name of expected.filter((each) => !exported.includes(each))) {
     const declaration = text.matchAll(DECLARATION).find(([, , declared]) => declared === name)
     if (declaration !== undefined) return { name, line: text.slice(0, declaration.index).split('\n').length }

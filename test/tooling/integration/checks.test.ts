@@ -109,7 +109,7 @@ describe('the check runner', { timeout: 120_000 }, () => {
     expect((await report).files).toBe(ran)
   })
 
-  test('truncates a line that contains a value of several megabytes', { tags: 'exhaustive' }, () => {
+  test('truncates a line that contains a value of several megabytes', () => {
     const message = `expected '${'a'.repeat(4_000_000)}' to be '1'\nthe next line`
     const [first, ...rest] = describeError(onDisk(clone.root), exercise, { name: 'AssertionError', message }).split(
       '\n',
