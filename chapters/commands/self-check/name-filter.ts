@@ -13,11 +13,12 @@ export interface NameFilter {
 export function nameFilter(pattern: string | undefined, title: string): NameFilter {
   const source = pattern ?? ''
   const expression = new RegExp(source)
-  const selectsAll = expression.test(title) && !/\$|\(\?/.test(source)
+  const prefix = `${title} > `
+  const selectsAll = expression.test(prefix) && !/\$|\(\?/.test(source)
   const isText = !selectsAll && !/[\\^$.*+?()[\]{}|]/.test(source)
   // The runner takes a final colon for the end of a group's name.
-  const text = isText ? withoutOverlap(`${title} > `, source).replace(/:+$/, '') : ''
-  return { text: text || undefined, selectsAll, selects: (name) => expression.test(`${title} > ${name}`) }
+  const text = isText ? withoutOverlap(prefix, source).replace(/:+$/, '') : ''
+  return { text: text || undefined, selectsAll, selects: (name) => expression.test(prefix + name) }
 }
 
 /** Removes the longest start of `text` with which `prefix` ends, because a match may begin there. */
