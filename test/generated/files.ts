@@ -11,6 +11,7 @@ import { FIGURE_EVENTS } from './figure-events.ts'
 import { FIGURE_STATES } from './figure-states.ts'
 import { MINIKV_FILES } from './minikv.ts'
 import { exampleRun } from './replay-example.ts'
+import { VITEST_CONFIGS } from './vitest-configs.ts'
 
 const figures = Object.entries({ ...FIGURE_STATES, ...FIGURE_EVENTS })
 
@@ -18,7 +19,7 @@ const figures = Object.entries({ ...FIGURE_STATES, ...FIGURE_EVENTS })
 export const GENERATED_FILES: ReadonlyMap<string, () => Promise<string>> = new Map([
   ['solutions/operations/dashboard/exercise-modules.ts', async () => asModule(writtenModules(root))],
   ['.vitepress/theme/replay/golden/example.jsonl', exampleRun],
-  ...[...MINIKV_FILES, ...CHAPTER_READMES].map(([file, text]) => [file, async () => text] as const),
+  ...[...MINIKV_FILES, ...CHAPTER_READMES, ...VITEST_CONFIGS].map(([file, text]) => [file, async () => text] as const),
   ...figures.map(([file, generate]) => [`.vitepress/theme/figures/${file}`, generate] as const),
 ])
 

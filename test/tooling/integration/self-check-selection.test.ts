@@ -17,8 +17,9 @@ const HELPER = `${CHAPTER}/my-sign.ts`
 const PASS = { state: 'passed', passed: 1, failed: 0 } as const
 const NONE_BEGUN = /found none/
 const OURS = /our reference code/
-/** Vitest looks for its configuration only in the current folder. */
-const CONFIG = ['--config', '../../vitest.config.ts']
+const OWN_TEST = `import { expect, test } from 'vitest'
+  import { zigzag } from '#serialization/varint'
+  test('zigzag maps -1 to 1', () => expect(zigzag(-1n)).toBe(1n))`
 
 type State = 'untouched' | 'right' | 'regressed'
 
@@ -27,7 +28,7 @@ interface Way {
   readonly cwd?: string
   /** The state in which the gate tries this way. */
   readonly inGate?: State
-  /** The text of a test file of the reader's. */
+  /** The path of a test file of the reader's. */
   readonly ownTest?: string
   /** The exit code and the output if nothing is begun. */
   readonly untouched: readonly [number, RegExp]
@@ -39,26 +40,32 @@ const EXERCISE_WAYS: readonly Way[] = [
     args: ['run', '2.1-zigzag.test.ts'],
     untouched: [1, /To begin it, edit .*varint\.ts.*--project reference/s],
   },
-  { args: ['run', 'varint.ts', ...CONFIG], cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
+  { args: ['run', 'varint.ts'], cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
   { args: ['run', 'my-sign'], untouched: [1, /No test files found/] },
   { args: ['run', '-t', 'Varints > zigzag'], untouched: [0, NONE_BEGUN] },
   { args: ['run', '-u'], untouched: [0, NONE_BEGUN] },
   { args: ['run', '--changed'], untouched: [0, OURS] },
   { args: ['run', '--since-last-run'], inGate: 'regressed', untouched: [0, NONE_BEGUN] },
-  { args: ['related', 'varint.ts', '--run', ...CONFIG], cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
+  { args: ['related', 'varint.ts', '--run'], cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
   {
     args: ['run', `${MINE}/own.test.ts`],
     inGate: 'regressed',
-    ownTest: `import { expect, test } from 'vitest'
-      import { zigzag } from '#serialization/varint'
-      test('zigzag maps -1 to 1', () => expect(zigzag(-1n)).toBe(1n))`,
+    ownTest: `${MINE}/own.test.ts`,
     untouched: [0, OURS],
   },
+  {
+    args: ['run', 'own.test.ts'],
+    cwd: CHAPTER,
+    inGate: 'regressed',
+    ownTest: `${CHAPTER}/own.test.ts`,
+    untouched: [0, OURS],
+  },
+  { args: ['run', 'own'], cwd: 'chapters', ownTest: `${CHAPTER}/own.test.ts`, untouched: [0, OURS] },
 ]
 
 const MINIKV_WAYS: readonly Way[] = [
   { args: ['run'], untouched: [0, NONE_BEGUN] },
-  { args: ['run', 'main.ts', ...CONFIG], cwd: MINE, untouched: [0, NONE_BEGUN] },
+  { args: ['run', 'main.ts', '--config', '../../vitest.config.ts'], cwd: MINE, untouched: [0, NONE_BEGUN] },
   { args: ['run', '-t', 'DEL'], untouched: [0, NONE_BEGUN] },
   { args: ['run', '--changed'], untouched: [0, OURS] },
 ]
@@ -118,7 +125,7 @@ describe.for([
     for (const way of ways)
       test(`vitest ${way.args.join(' ')}`, exhaustiveUnless(way.inGate === state), () => {
         if (state !== 'untouched') write(state)
-        if (way.ownTest !== undefined) clone.write(`${MINE}/own.test.ts`, way.ownTest)
+        if (way.ownTest !== undefined) clone.write(way.ownTest, OWN_TEST)
         const args = [join(clone.root, 'node_modules/vitest/vitest.mjs'), ...way.args]
         const cwd = join(clone.root, way.cwd ?? '')
         const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8' })
