@@ -46,11 +46,11 @@ describe('a key', () => {
   })
 
   test('expires after its TTL', () => {
-    client.ask('PUT /keys/a?expiresAfterMs=1000', { body: 'x' })
-    client.service.nowMs = 999
+    client.ask('PUT /keys/a?expiresAfterMs=3600000', { body: 'x' })
+    client.service.nowMs = 3_599_999
     client.ask('PUT /keys/b')
     expect(client.ask('GET /keys/a').status).toBe(200)
-    client.service.nowMs = 1_000
+    client.service.nowMs = 3_600_000
     client.ask('PUT /keys/b')
     expect(client.ask('GET /keys/a').status).toBe(404)
   })

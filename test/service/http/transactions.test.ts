@@ -42,7 +42,7 @@ describe('a transaction', () => {
       { kind: 'get', keyBase64: '/w==' },
       { kind: 'delete', keyBase64: '/w==' },
       { kind: 'get', keyBase64: '/w==' },
-      { kind: 'set', key: 'a', value: 'x', expiresAfterMs: 1_000 },
+      { kind: 'set', key: 'a', value: 'x', expiresAfterMs: 3_600_000 },
       { kind: 'increment', key: 'a' },
     ]
     expect(transact({ steps })).toEqual([

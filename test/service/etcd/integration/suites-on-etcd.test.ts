@@ -5,7 +5,10 @@ import { engine, inThisProcess } from '../../storage-engine.ts'
 import { EtcdServers, NO_ETCD } from '../etcd-server.ts'
 import { EtcdThread } from '../etcd-store.ts'
 
-/** Omits the suites that write thousands of keys: etcd takes 128 per transaction, and syncs its disk for each. */
+/**
+ * Omits the suites that write thousands of keys: etcd takes 128 per transaction, and syncs its disk for each. These suites
+ * compare revisions, so their TTLs must outlast the run. A lease that expires raises the revision of a later test's store.
+ */
 const HTTP_SUITES = ['api', 'transactions', 'sessions']
 const REDIS_SUITES = ['api', 'transactions', 'rename', 'ioredis']
 
