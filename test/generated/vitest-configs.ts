@@ -1,14 +1,16 @@
 /**
- * Generates a Vitest configuration for each folder in which readers solve exercises. Vitest looks for one only in the
- * current folder, and without it the `#…` imports of a reader's own test lead to the reference code. `chapters/minikv`
- * has none, because every file there is part of the reader's program.
+ * Generates a Vitest configuration for each folder with the reader's files or an exercise's checks. Vitest looks for one
+ * only in the current folder, and without it the `#…` imports of a check, or of a reader's own test, lead to the reference
+ * code. `chapters/minikv` has none, because it would count as a part of the reader's program.
  */
 import { posix } from 'node:path'
 import { readBook } from '../../chapters/commands/contents/exercises.ts'
 import { root } from '../../chapters/commands/files/root.ts'
 
-const modules = readBook(root).flatMap(({ exercises }) => exercises.flatMap((exercise) => exercise.modules))
-const folders = new Set(['chapters', ...modules.map(({ mine }) => posix.dirname(mine))])
+const exercises = readBook(root).flatMap((chapter) => chapter.exercises)
+const files = exercises.flatMap(({ modules, checks }) => [...modules.map(({ mine }) => mine), ...checks])
+const others = ['chapters', 'chapters/challenges', 'chapters/01-message-passing/ladder', 'test']
+const folders = new Set([...files.map((file) => posix.dirname(file)), ...others])
 
 /** The text of each configuration, by its path from the root. */
 export const VITEST_CONFIGS: ReadonlyMap<string, string> = new Map(

@@ -41,6 +41,11 @@ const EXERCISE_WAYS: readonly Way[] = [
     untouched: [1, /To begin it, edit .*varint\.ts.*--project reference/s],
   },
   { args: ['run', 'varint.ts'], cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
+  {
+    args: ['run', '2.1-zigzag'],
+    cwd: 'test/02-serialization',
+    untouched: [1, /To begin it, edit .*varint\.ts.*--project reference/s],
+  },
   { args: ['run', 'my-sign'], untouched: [1, /No test files found/] },
   { args: ['run', '-t', 'Varints > zigzag'], untouched: [0, NONE_BEGUN] },
   { args: ['run', '-u'], untouched: [0, NONE_BEGUN] },
