@@ -40,7 +40,7 @@ const visitors = computed(() =>
   Array.from({ length: VISITORS }, (_, index) => {
     const atMs = nowMs.value - (VISITORS - 1 - index) * VISIT_MS
     const visit = visitAt(atMs)
-    return { atMs, isAnswered: visit?.isAnswered, hasCrashed: visit?.hasCrashed && visit.atMs === atMs }
+    return { isAnswered: visit?.isAnswered, hasCrashed: visit?.hasCrashed && visit.atMs === atMs }
   }),
 )
 const answered = computed(() => visitors.value.filter(({ isAnswered }) => isAnswered).length)
@@ -85,7 +85,7 @@ const keys: readonly Key[] = [
     </div>
     <p class="feature-file-answered"><span><b>{{ answered }} of {{ VISITORS }}</b> visitors got a page</span> <span aria-hidden="true">✕ the scorer crashes</span></p>
     <div class="feature-file-visitors" aria-hidden="true">
-      <i v-for="{ atMs, isAnswered, hasCrashed } in visitors" :key="atMs" :class="{ 'is-error': !isAnswered }"><b v-if="hasCrashed">✕</b></i>
+      <i v-for="({ isAnswered, hasCrashed }, cell) in visitors" :key="cell" :class="{ 'is-error': !isAnswered }"><b v-if="hasCrashed">✕</b></i>
     </div>
     <template #controls>
       <div class="figure-actions">
