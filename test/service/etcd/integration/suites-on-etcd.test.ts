@@ -6,8 +6,8 @@ import { EtcdServers, NO_ETCD } from '../etcd-server.ts'
 import { EtcdThread } from '../etcd-store.ts'
 
 /**
- * Omits the suites that write thousands of keys: etcd takes 128 per transaction, and syncs its disk for each. These suites
- * compare revisions, so their TTLs must outlast the run. A lease that expires raises the revision of a later test's store.
+ * Omits the suites that write thousands of keys: etcd takes 128 per transaction, and syncs its disk for each. The HTTP
+ * suites compare revisions, which an expiring lease raises, so they run first, and their TTLs must outlast them.
  */
 const HTTP_SUITES = ['api', 'transactions', 'sessions']
 const REDIS_SUITES = ['api', 'transactions', 'rename', 'ioredis']
