@@ -82,12 +82,12 @@ export async function settle(page: Page, url: string): Promise<void> {
   await page.evaluate(() => new Promise((resolve) => requestIdleCallback(resolve)))
 }
 
-/** Waits until the page's first figure is hydrated. Vue then keeps its listeners under a symbol. */
-export async function figureIsLive(page: Page): Promise<void> {
-  await page.waitForFunction(() => {
-    const figure = document.querySelector('.figure') ?? {}
+/** Waits until the first figure that matches is hydrated. Vue then keeps its listeners under a symbol. */
+export async function figureIsLive(page: Page, selector = '.figure'): Promise<void> {
+  await page.waitForFunction((wanted) => {
+    const figure = document.querySelector(wanted) ?? {}
     return Object.getOwnPropertySymbols(figure).some(({ description }) => description === '_vei')
-  })
+  }, selector)
 }
 
 /** Returns the page's cumulative layout shift so far. */

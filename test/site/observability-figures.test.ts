@@ -1,6 +1,7 @@
 /** Browser tests for chapter 8's figures, by mouse and by keyboard. */
 import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
+import { figureIsLive } from './browser.ts'
 import { builtFigures } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
 
@@ -12,6 +13,7 @@ async function openFigure(): Promise<Page> {
   const { page } = await book.open()
   await page.goto(`${book.site.address}/observability.html`)
   await page.locator('.figure.pause').scrollIntoViewIfNeeded()
+  await figureIsLive(page, '.figure.pause')
   return page
 }
 
@@ -21,27 +23,19 @@ test('dragging the end of the pause updates the latencies of both groups', async
   const handle = page.locator('.pause-handle')
   const chart = await page.locator('.pause-charts').boundingBox()
   if (chart === null) throw new Error('the figure has no charts')
-  await expect
-    .poll(async () => {
-      await handle.hover() // has no effect before hydration
-      await page.mouse.down()
-      await page.mouse.move(chart.x + 0.7 * chart.width, chart.y + 50, { steps: 5 })
-      await page.mouse.up()
-      return sentence(page)
-    })
-    .toMatch(/paused for 3 s.* latency of 5 ms.* customers see 2.9 s/)
+  await handle.hover()
+  await page.mouse.down()
+  await page.mouse.move(chart.x + 0.7 * chart.width, chart.y + 50, { steps: 5 })
+  await page.mouse.up()
+  await expect.poll(() => sentence(page)).toMatch(/paused for 3 s.* latency of 5 ms.* customers see 2.9 s/)
   await page.mouse.move(chart.x + 0.9 * chart.width, chart.y + 50)
   expect(await sentence(page), 'the drag has ended').toContain('paused for 3 s')
 })
 
 test('keys and sliders change the pause and the number of parts per page', { tags: 'exhaustive' }, async () => {
   const page = await openFigure()
-  await expect
-    .poll(async () => {
-      await page.getByRole('slider', { name: 'length of the pause' }).fill('100')
-      return sentence(page)
-    })
-    .toContain('paused for 100 ms')
+  await page.getByRole('slider', { name: 'length of the pause' }).fill('100')
+  await expect.poll(() => sentence(page)).toContain('paused for 100 ms')
   await page.locator('.figure.pause').focus()
   await page.keyboard.press('ArrowLeft')
   await expect.poll(() => sentence(page)).toContain('never pauses')

@@ -1,7 +1,7 @@
 /** The first page on the published site, from the home page's button to minikv's first stage. */
 import type { Page, Route } from 'playwright-core'
 import { expect, test } from 'vitest'
-import { settle } from './browser.ts'
+import { figureIsLive, settle } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { contrastOf, GRAPHIC_CONTRAST_MIN } from './contrast.ts'
 import { clickInQuickSuccession, slowDoubleClick } from './double-click.ts'
@@ -165,6 +165,7 @@ test.each([390, 1280])('every quick click on the attack’s buttons counts, at %
   const { page } = await book.open({ reducedMotion: 'reduce', viewport: { width, height: 900 } })
   await settle(page, `${book.site.address}/start.html`)
   await page.getByText('Now change sides').evaluate((paragraph) => paragraph.scrollIntoView())
+  await figureIsLive(page, '.figure:has(.office-cut)')
   const button = (name: string) => page.getByRole('button', { name })
   await clickInQuickSuccession(button('Cut off a'), button('Cut off b'))
   expect.soft(await page.locator('.office-cut [aria-pressed=true]').allInnerTexts()).toEqual(['a', 'b'])
