@@ -84,6 +84,20 @@ function openNodeRedis() {
     .connect()
 }
 
+/** Keyv needs an `error` listener to survive a lost connection. A failed read then looks like a missing key. */
+async function openKeyv(): Promise<Store> {
+  const keyv = new Keyv({ store: new KeyvRedis(REDIS_URL, { throwOnErrors: true }) })
+  let errors = 0
+  keyv.on('error', () => errors++)
+  const orThrow = async (call: () => Promise<unknown>) => {
+    const before = errors
+    const result = await call()
+    assert.equal(errors, before, 'Keyv reported an error during the call')
+    return result
+  }
+  return { set: (key, value) => orThrow(() => keyv.set(key, value)), get: (key) => orThrow(() => keyv.get(key)) }
+}
+
 function postWith({ request }: typeof http | typeof https): Post {
   return (url, body) =>
     new Promise((resolve, reject) => {
@@ -179,9 +193,6 @@ export const LIBRARIES: Readonly<Record<string, Setup>> = {
     return { set: (key, value) => kv.set(key, value), get: async (key) => (await kv.get(key))?.value }
   }),
   'connect-redis': sessions,
-  '@keyv/redis': storing(async () => {
-    const store = new KeyvRedis(REDIS_URL, { throwOnErrors: true })
-    return new Keyv({ store, throwOnErrors: true }).on('error', () => {})
-  }),
+  '@keyv/redis': storing(openKeyv),
   ...REDIS_LIBRARIES,
 }

@@ -36,9 +36,9 @@ afterAll(async () => {
 })
 beforeEach(() => redis.flushall())
 
-/** Keyv hides a store's errors unless it is told to throw them. */
+/** Keyv has no `error` listener here, so a call that fails rejects. */
 function openKeyv(namespace: string): Keyv {
-  const keyv = new Keyv({ store: new KeyvRedis(url, { throwOnErrors: true }), namespace, throwOnErrors: true })
+  const keyv = new Keyv({ store: new KeyvRedis(url, { throwOnErrors: true }), namespace })
   onTestFinished(() => keyv.disconnect())
   return keyv
 }
@@ -74,7 +74,7 @@ describe('a supported library', { timeout: 60_000 }, () => {
     expect(await keyv.getMany(['a', 'b', 'c'])).toEqual([{ seats: [12] }, 2, undefined])
     expect([await keyv.delete('a'), await keyv.hasMany(['a', 'b'])]).toEqual([true, [false, true]])
     const entries: unknown[] = []
-    for await (const entry of keyv.iterator?.('shop') ?? []) entries.push(entry)
+    for await (const entry of keyv.iterator()) entries.push(entry)
     expect(entries).toEqual([['b', 2]])
     await redis.set('other', '1')
     await keyv.clear()
