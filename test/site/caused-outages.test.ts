@@ -1,7 +1,7 @@
 /** Browser tests for the outage pages: each test causes the outage and then fixes it, as a reader would. */
 // @module-tag exhaustive
-import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
+import { figureIsLive } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
 import { causeOutage } from './outage-causes.ts'
@@ -15,6 +15,7 @@ async function openOutage(slug: string) {
   await page.goto(`${book.site.address}/outages/${slug}.html`)
   const figure = page.locator('.figure')
   await figure.scrollIntoViewIfNeeded()
+  await figureIsLive(page)
   const sentence = () => figure.locator('.figure-sentence').textContent()
   return {
     page,
@@ -29,19 +30,6 @@ async function openOutage(slug: string) {
       await expect.poll(sentence).toMatch(caption)
     },
   }
-}
-
-/** Clicks a button until the figure is hydrated and reacts, and then starts over. */
-async function waitForHydration(page: Page, first: string): Promise<void> {
-  const startOver = page.getByRole('button', { name: 'Start over' })
-  await expect
-    .poll(async () => {
-      if (await startOver.isEnabled()) return true
-      await page.getByRole('button', { name: first, exact: true }).click({ timeout: 2_000 }) // it may become disabled
-      return startOver.isEnabled()
-    })
-    .toBe(true)
-  await startOver.click()
 }
 
 test('CircleCI, 2015: an unbounded queue keeps growing after a rush, until it is emptied and bounded', async () => {
@@ -98,7 +86,6 @@ test('OpenAI, 2023: a link restores the figure’s state', async () => {
 
 test('DynamoDB, 2015: retries keep a service overloaded until they are paused and it has more capacity', async () => {
   const { page, sentence, press } = await openOutage('dynamodb-2015')
-  await waitForHydration(page, 'Cut the network for a moment')
   await expect.poll(sentence).toContain('All 60 storage servers')
   await press('Cut the network for a moment', 'sent requests at once')
   await press('Wait', 'none of them serves its clients')
@@ -113,7 +100,6 @@ test('DynamoDB, 2015: retries keep a service overloaded until they are paused an
 
 test('GitHub, 2018: writes acknowledged by the primary alone are lost, and writes acknowledged by a majority are not', async () => {
   const { sentence, press, choose, page } = await openOutage('github-2018')
-  await waitForHydration(page, 'Write')
   await expect.poll(sentence).toContain('Clients write to the east coast')
   await press('Cut the network', 'The west coast loses contact with the primary, and takes over')
   await press('Write', 'A write is acknowledged but stored only on the east coast')
@@ -127,7 +113,6 @@ test('GitHub, 2018: writes acknowledged by the primary alone are lost, and write
 
 test('Kinesis, 2020: two more servers make all lose their shard map, unless they get it from the store', async () => {
   const { sentence, press, page } = await openOutage('kinesis-2020')
-  await waitForHydration(page, 'Add a server')
   await expect.poll(sentence).toContain('12 servers route requests')
   await press('Add a server', '13 servers route requests')
   await press('Add a server', 'None of them knows where a shard is')
@@ -140,7 +125,6 @@ test('Kinesis, 2020: two more servers make all lose their shard map, unless they
 
 test('Cloudflare, 2025: a restart rereads the bad file, and a good file takes effect only after a restart', async () => {
   const { page, sentence, press } = await openOutage('cloudflare-2025')
-  await waitForHydration(page, 'Restart the proxy')
   await expect.poll(sentence).toContain('For each visitor')
   await press('Send a file with 240 features', 'the proxy gave up')
   await press('Send the last good file', 'no scorer is left to read it')
@@ -183,7 +167,6 @@ test('Cloudflare, 2020: the fix can still be applied after the run has played to
 
 test('Roblox, 2021: faster machines don’t help, and the nodes report what the writes wait for', async () => {
   const { page, sentence, press } = await openOutage('roblox-2021')
-  await waitForHydration(page, 'Deploy a day’s changes')
   await press('Deploy a day’s changes', 'That seems to work')
   await press('Deploy a day’s changes', 'Are the disks too slow')
   await press('Move to faster machines', 'a write still takes')
