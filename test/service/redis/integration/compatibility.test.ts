@@ -36,9 +36,10 @@ afterAll(async () => {
 })
 beforeEach(() => redis.flushall())
 
-/** Keyv has no `error` listener here, so a call that fails rejects. */
+/** Keyv hides a store's errors once cache-manager listens for them, unless it is told to throw them. */
 function openKeyv(namespace: string): Keyv {
   const keyv = new Keyv({ store: new KeyvRedis(url, { throwOnErrors: true }), namespace })
+  keyv.throwOnEmitError = true
   onTestFinished(() => keyv.disconnect())
   return keyv
 }
