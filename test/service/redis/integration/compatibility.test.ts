@@ -36,7 +36,7 @@ afterAll(async () => {
 })
 beforeEach(() => redis.flushall())
 
-/** Keyv hides a store's errors once cache-manager listens for them, unless it is told to throw them. */
+/** Keyv hides a store's errors once cache-manager listens for them, unless `throwOnEmitError` is set. */
 function openKeyv(namespace: string): Keyv {
   const keyv = new Keyv({ store: new KeyvRedis(url, { throwOnErrors: true }), namespace })
   keyv.throwOnEmitError = true
