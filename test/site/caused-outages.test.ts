@@ -5,7 +5,6 @@ import { figureIsLive } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
 import { causeOutage } from './outage-causes.ts'
-import { pressFirst } from './press-first.ts'
 
 const book = inBrowser(builtSite)
 
@@ -20,7 +19,6 @@ async function openOutage(slug: string) {
   return {
     page,
     sentence,
-    begin: (name: string) => pressFirst(figure, name),
     async choose(name: string, caption: string) {
       await figure.getByRole('radio', { name }).check()
       await expect.poll(sentence).toContain(caption)
@@ -33,9 +31,8 @@ async function openOutage(slug: string) {
 }
 
 test('CircleCI, 2015: an unbounded queue keeps growing after a rush, until it is emptied and bounded', async () => {
-  const { page, sentence, begin, press, choose } = await openOutage('circleci-2015')
-  await begin('An hour of pushes at once')
-  await expect.poll(sentence).toMatch(/^\d+ builds are queued\. .* the longer the queue, the longer it takes/)
+  const { page, sentence, press, choose } = await openOutage('circleci-2015')
+  await press('An hour of pushes at once', /^\d+ builds are queued\. .* the longer the queue, the longer it takes/)
   // If the queue is emptied early in the rush, the rest of the rush fills it again.
   await expect.poll(async () => Number.parseInt((await sentence()) ?? '', 10)).toBeGreaterThanOrEqual(40)
   await press('Empty the queue', 'builds were discarded')
@@ -47,9 +44,8 @@ test('CircleCI, 2015: an unbounded queue keeps growing after a rush, until it is
 })
 
 test('Knight Capital, 2012: a server with the old program keeps buying, unless the flag uses a new field', async () => {
-  const { page, sentence, begin, press, choose } = await openOutage('knight-2012')
-  await begin('Send each server an order')
-  await expect.poll(sentence).toContain('Server 8 reads field 3 as an instruction to keep buying')
+  const { page, sentence, press, choose } = await openOutage('knight-2012')
+  await press('Send each server an order', 'Server 8 reads field 3 as an instruction to keep buying')
   await press('remove the new program from server 1', 'Server 8 reads')
   await press('Send each server an order', 'Servers 1 and 8 read field 3')
   await choose('field 4, never used', 'Server 8 still has the old program')
@@ -61,9 +57,8 @@ test('Knight Capital, 2012: a server with the old program keeps buying, unless t
 })
 
 test('Knight Capital, 2012: a server’s text fits its card at every width', async () => {
-  const { page, sentence, begin, press, choose } = await openOutage('knight-2012')
-  await begin('Send each server an order')
-  await expect.poll(sentence).toContain('Server 8 reads field 3')
+  const { page, press, choose } = await openOutage('knight-2012')
+  await press('Send each server an order', 'Server 8 reads field 3')
   await choose('field 4, never used', 'Server 8 still has the old program')
   await press('Send each server an order', 'Server 8 doesn’t know field 4')
   const overflowing = (cards: Element[]) =>
