@@ -33,11 +33,14 @@ function watch(): void {
     if (now.beats !== last.beats || Atomics.load(pulse, 2) === 0) [last, rounds] = [now, 0]
     if (now.workMs - last.workMs <= WORK_MS_MAX && now.bytes - last.bytes <= GROWTH_BYTES_MAX) return
     last = now
-    sample(now.beats, ++rounds >= ROUNDS_MAX)
+    // A pause is costly. If it counted as work, each round would start the next, and the main thread would never finish.
+    sample(now.beats, ++rounds >= ROUNDS_MAX, () => {
+      last = { ...measure(), beats: last.beats }
+    })
   }, POLL_MS)
 }
 
-function sample(beats: number, isFinal: boolean): void {
+function sample(beats: number, isFinal: boolean, onPause: () => void): void {
   const session = new Session()
   const files = new Map<string, string>()
   let samples = 0
@@ -46,6 +49,7 @@ function sample(beats: number, isFinal: boolean): void {
     if (url.startsWith(MAPPED)) files.set(scriptId, decodeURIComponent(url.slice(MAPPED.length)))
   })
   session.on('Debugger.paused', ({ params: { callFrames } }) => {
+    onPause()
     if (Atomics.load(pulse, 0) !== beats) return session.disconnect()
     const stack = callFrames.flatMap(({ location: { scriptId, lineNumber, columnNumber = 0 } }) => {
       const file = files.get(scriptId)
