@@ -3,6 +3,7 @@
  * scroll anchoring, and other browsers may anchor to a figure that is partly in view, instead of to the text below it.
  */
 import { nextTick } from 'vue'
+import { realignHeldPlace } from './place/hold.ts'
 
 /** Notes where the first block that begins in the window is. Returns a function that scrolls it back there. */
 export function anchorText(): () => void {
@@ -12,6 +13,7 @@ export function anchorText(): () => void {
   const topOf = (): number => anchor?.getBoundingClientRect().top ?? 0
   const topBefore = topOf()
   return () => {
+    if (realignHeldPlace()) return // a hold would take a scroll from here for the reader's, and end
     const movedPx = topOf() - topBefore
     if (anchor?.isConnected && Math.abs(movedPx) >= 1) scrollBy({ top: movedPx, behavior: 'instant' })
   }

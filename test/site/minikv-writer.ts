@@ -12,13 +12,18 @@ export async function openOnLaptop(local: InBrowser<ServedSite>, path: string): 
   return watched
 }
 
-/** Waits until the verdict of the reader's checkpoint matches. */
+/** Waits until the verdict of the reader's checkpoint matches. After a timeout, the error has what the panel shows. */
 export async function verdict(page: Page, pattern: RegExp): Promise<void> {
-  await page.waitForFunction(
-    (source) => RegExp(source).test(document.querySelector('.minikv-workspace .checks strong')?.textContent ?? ''),
-    pattern.source,
-    { polling: 20 },
-  )
+  try {
+    await page.waitForFunction(
+      (source) => RegExp(source).test(document.querySelector('.minikv-workspace .checks strong')?.textContent ?? ''),
+      pattern.source,
+      { polling: 20 },
+    )
+  } catch (cause) {
+    const shown = await page.locator('.minikv-workspace .checks').allInnerTexts()
+    throw new Error(`no verdict matches ${pattern}; the workspace's panel shows ${JSON.stringify(shown)}`, { cause })
+  }
 }
 
 /** Replaces the text of the file that the editor shows. */
