@@ -1,5 +1,4 @@
 /** At 1,366 × 768, a reader sees each task's heading and its first report without scrolling. */
-// @module-tag exhaustive
 import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { TASKS, tasksOf } from '#minikv-checks/tasks/tasks'
@@ -44,7 +43,7 @@ test('a heading stays at the top while the playground above it loads', { timeout
   await expectHeadingAtTop(page, '5b.3')
 })
 
-test.each(checkpoints)('the first report of %s is in view', { timeout: 180_000 }, async (id) => {
+test.each(checkpoints)('the first report of %s is in view', { tags: 'exhaustive', timeout: 180_000 }, async (id) => {
   await startWithFailure(id)
   const page = await openReport(id)
   const bottoms = await page
