@@ -4,9 +4,13 @@ import { once } from 'node:events'
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
+import { MinikvRuns } from '../../../.vitepress/dev-server/minikv.ts'
+import { Checker } from '../../../.vitepress/dev-server/minikv-checker.ts'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { hasHeartbeat, startHeartbeat } from '../../../chapters/commands/minikv/checking/heartbeat.ts'
+import { readerAt, recordRun, savePass } from '../core-reader.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'quorum-checker-'))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -38,4 +42,38 @@ test('the site leaves the checks to a terminal’s watcher only while its heartb
   watcher.abort()
   vi.advanceTimersByTime(10_000)
   expect(hasHeartbeat(folder)).toBe(false)
+})
+
+/** Follows a reader's program with a fake checker. Its runs store nothing, unless `onRun` does. */
+async function followWith(onRun: (reader: string, count: number) => string | undefined) {
+  const reader = await readerAt('1b.1')
+  const start = vi.spyOn(Checker.prototype, 'start').mockImplementation(() => {})
+  const run = vi.spyOn(Checker.prototype, 'run').mockImplementation(async () => {
+    await setImmediate()
+    return { isDone: true, text: onRun(reader, run.mock.calls.length) ?? '' }
+  })
+  const runs = new MinikvRuns(reader, () => {})
+  onTestFinished(() => {
+    runs.close()
+    for (const spy of [start, run]) spy.mockRestore()
+  })
+  await expect.poll(() => runs.follow().running).toBeUndefined()
+  return { state: runs.follow(), runCount: run.mock.calls.length }
+}
+
+test('the site repeats a run that was discarded while an editor saved the same text again', async () => {
+  const { state, runCount } = await followWith((reader, count) => {
+    if (count === 1) return
+    recordRun(reader, 'passed')
+    savePass(reader)
+  })
+  expect([runCount, state.results['1b.1']?.isCurrent]).toEqual([2, true])
+})
+
+test.for([
+  ['twice if they give no reason', undefined, 2],
+  ['once if they report a problem', 'The disk is full.', 1],
+] as const)('checks that store no result run %s', async ([, problem, count]) => {
+  const { state, runCount } = await followWith(() => problem)
+  expect([runCount, state.problem]).toEqual([count, problem])
 })
