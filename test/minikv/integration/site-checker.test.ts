@@ -10,7 +10,9 @@ import { MinikvRuns } from '../../../.vitepress/dev-server/minikv.ts'
 import { Checker } from '../../../.vitepress/dev-server/minikv-checker.ts'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { hasHeartbeat, startHeartbeat } from '../../../chapters/commands/minikv/checking/heartbeat.ts'
-import { readerAt, recordRun, savePass } from '../core-reader.ts'
+import { fingerprintOfMine } from '../../../chapters/commands/minikv/progress/passes.ts'
+import { saveResults } from '../../../chapters/commands/minikv/progress/results.ts'
+import { edit, readerAt, recordRun, savePass } from '../core-reader.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'quorum-checker-'))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -57,8 +59,11 @@ async function followWith(onRun: (reader: string, count: number) => string | und
     runs.close()
     for (const spy of [start, run]) spy.mockRestore()
   })
-  await expect.poll(() => runs.follow().running).toBeUndefined()
-  return { state: runs.follow(), runCount: run.mock.calls.length }
+  const settled = async () => {
+    await expect.poll(() => runs.follow().running).toBeUndefined()
+    return { state: runs.follow(), runCount: run.mock.calls.length }
+  }
+  return { reader, settled, ...(await settled()) }
 }
 
 test('the site repeats a run that was discarded while an editor saved the same text again', async () => {
@@ -76,4 +81,12 @@ test.for([
 ] as const)('checks that store no result run %s', async ([, problem, count]) => {
   const { state, runCount } = await followWith(() => problem)
   expect([runCount, state.problem]).toEqual([count, problem])
+})
+
+test('each version of the program gets a repeat, also if its run has left only an unfinished result', async () => {
+  const { reader, settled, runCount } = await followWith((folder) => {
+    saveResults(folder, { step: '1b.1', passed: true, checks: [], isUnfinished: true }, fingerprintOfMine(folder))
+  })
+  edit(reader, 'channel.ts', (text) => `${text}void 'edited'\n`)
+  expect([runCount, (await settled()).runCount]).toEqual([2, 4])
 })
