@@ -101,7 +101,7 @@ function filledTask([, opening = '', checkpoint = '', file = '']: RegExpExecArra
     `\`\`\`ts\n${quoteExcerpt(root, [checkpoint, file, ...names], 'signatures').text}\n\`\`\``,
     clauses.map(({ text }) => `- ${text}`).join('\n'),
     context,
-    `Check it with \`npm run minikv check ${checkpoint}\`. *A hint follows.*`,
+    `Check it with \`npm run minikv check ${checkpoint}\`.`,
   ]
   return `${opening}${paragraphs.join('\n\n').replace(/^.*/gm, (line) => `> ${line}`.trimEnd())}\n\n`
 }
