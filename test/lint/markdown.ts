@@ -1,6 +1,6 @@
 /** A line-based Markdown reader that finds prose, fences, links and anchors. */
 
-import { splitHeading } from '../../chapters/commands/contents/headings.ts'
+import { slugOf, splitHeading } from '../../chapters/commands/contents/headings.ts'
 import type { Line } from './tree.ts'
 
 export interface Fence {
@@ -98,22 +98,6 @@ function unused(slug: string, anchors: ReadonlySet<string>): string {
   let count = 1
   while (anchors.has(`${slug}-${count}`)) count++
   return `${slug}-${count}`
-}
-
-/** The anchor that VitePress gives to a heading. */
-function slugOf(heading: string): string {
-  const text = heading
-    .replace(/`([^`]*)`/g, '$1')
-    .replace(/\[([^\]]*)\]\([^)]*\)/g, '$1')
-    .replace(/<[^>]*>/g, '')
-    .replace(/[*_]{1,2}(\S.*?\S|\S)[*_]{1,2}/g, '$1')
-  return text
-    .normalize('NFKD')
-    .replace(/[\u0300-\u036f]/g, '')
-    .replace(/[\s~`!@#$%^&*()\-_+=[\]{}|\\;:"'“”‘’<>,.?/]+/g, '-')
-    .replace(/^-+|-+$/g, '')
-    .replace(/^(\d)/, '_$1')
-    .toLowerCase()
 }
 
 /** The anchor that GitHub gives to a heading. It drops the punctuation for which VitePress writes a hyphen. */

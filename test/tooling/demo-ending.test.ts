@@ -9,7 +9,7 @@ import { INCIDENTS, stopAt, stopsAfter } from '../../chapters/commands/progress/
 
 const book = readBook(root)
 const raft = findChapter(book, '5')
-const SITE = { origin: 'http://book', isRunning: true }
+const SITE = { origin: 'http://book', isRunning: true, root }
 const NEW_READER: ReaderState = { finished: [], begun: [], hasPassedStage: false, current: undefined, stops: [] }
 const at = (id: string) => ({ current: 'minikv', stops: [stopAt(findStep(id))] })
 const after = (stage: number) => ({ current: 'minikv', stops: stopsAfter(stage, {}) })

@@ -349,15 +349,15 @@ describe('the current step', () => {
   })
 })
 
-test('a failure of the greatest size fits in 80 × 24, with its addresses and the advice to start the site', () => {
+test('a failure of the greatest size fits in 80 × 24, with its addresses and the place of its lesson', () => {
   const text = [...Array(15).fill('event'), 'Read /05-raft/minikv-repair#rule-follower-commit'].join('\n')
   const replayFile = `${'n'.repeat(44)}.jsonl`
   const failure = { text, seed: 7, filter: 'syncs', place: { file: 'log.ts', line: 3 }, replayFile }
   const checks = [{ step: '2b', name: 'it syncs', state: 'failed', failure } as const]
-  const site = { origin: 'http://127.0.0.1:65535', isRunning: false }
+  const site = { origin: 'http://127.0.0.1:65535', isRunning: false, root: book }
   const subject = { folder: MINE, site, help: `${site.origin}/debugging#minikv`, command: () => 'check' }
   const lines = formatEnding({ step: '3a.1', passed: false, checks }, subject).split('\n')
-  expect(lines.slice(-3).join('\n')).toMatch(/^watch: {2}http:\S+:65535\/run\/n+\n.*run npm start.*\nrerun: /)
+  expect(lines.slice(-3).join('\n')).toMatch(/^watch: {2}http:\S+:65535\/run\/n+\n.*minikv-repair\.md:\d+.*\nrerun: /)
   expect(lines).toContain('Read http://127.0.0.1:65535/05-raft/minikv-repair#rule-follower-commit')
   expect([lines.length, lines.filter((line) => line.length > 80)]).toEqual([23, []])
 })

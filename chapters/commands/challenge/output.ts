@@ -8,7 +8,7 @@ import type { Figures } from '#challenges/harness/settings'
 import { root } from '../files/root.ts'
 import { forShell } from '../terminal/for-shell.ts'
 import { cutToRows, fitOnScreen, rowsOf, type Screen, terminalScreen } from '../terminal/screen.ts'
-import { adviceToStart, findSite, type Site } from '../terminal/site-address.ts'
+import { adviceWithoutSite, findSite, type Site } from '../terminal/site-address.ts'
 
 const REDRAW_MS = 100
 
@@ -70,7 +70,7 @@ export function showFailure(verdict: string, { text, command, lesson, replay }: 
     `rerun:  ${forShell(command)}`,
     `replay: ${saveReplay(replay, site)}`,
     ...(lesson === undefined ? [] : [`read:   ${site.origin}${lesson}`]),
-    ...adviceToStart(site),
+    ...adviceWithoutSite(site, lesson ?? '/challenges/reference'),
   ]
   return { verdict, lines: printable(text).split('\n').map(indented), advice: advice.map(indented) }
 }

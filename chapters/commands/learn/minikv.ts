@@ -6,9 +6,9 @@ import { isUnstarted } from '../minikv/progress/passes.ts'
 import { POSITION } from '../minikv/progress/position.ts'
 import { UNCHECKED_PASS } from '../minikv/progress/records.ts'
 import type { Step } from '../minikv/steps.ts'
-import { addressOf, describeUnchecked } from '../progress/route-advice.ts'
+import { addressOf, describeUnchecked, pathOfStop } from '../progress/route-advice.ts'
 import { type Facts, standingOf, withoutRepeats } from '../progress/standing.ts'
-import { adviceToStart, type Site } from '../terminal/site-address.ts'
+import { adviceWithoutSite, type Site } from '../terminal/site-address.ts'
 import type { Onward } from './session.ts'
 import { type Watched, Watcher, type WatchOptions } from './watcher.ts'
 
@@ -22,7 +22,7 @@ export function onwardFrom(number: string, facts: Facts, site: Site): Onward | u
   const [stop] = stops
   if (!isOnRoute || stop === undefined) return undefined
   const opening = describeUnchecked(stop, progress) ?? `Next is ${stop.name}`
-  const advice = [`${opening}: ${addressOf(stop, site)}`, ...adviceToStart(site)]
+  const advice = [`${opening}: ${addressOf(stop, site)}`, ...adviceWithoutSite(site, pathOfStop(stop))]
   return { target: stop.kind === 'lesson' ? stop.number : 'minikv', advice }
 }
 

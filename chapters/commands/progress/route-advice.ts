@@ -4,7 +4,7 @@ import { labelOf } from '#minikv-checks/step-order'
 import { findExercise, pathOfExercise, readBook } from '../contents/exercises.ts'
 import { root } from '../files/root.ts'
 import { pathOf, recordOf } from '../minikv/find-step.ts'
-import { adviceToStart, invitationToRead, type Site } from '../terminal/site-address.ts'
+import { adviceWithoutSite, invitationToRead, type Site } from '../terminal/site-address.ts'
 import type { Progress } from './progress-record.ts'
 import { FIRST_TASK, type Stop } from './route.ts'
 
@@ -38,7 +38,7 @@ export function describeStops(stops: readonly Stop[], site: Site, progress: Prog
       ? `Next is ${heading}`
       : `${unchecked}.\nTo check it and see what follows, run npm run minikv check`,
     `Read ${site.origin}${path}`,
-    ...adviceToStart(site),
+    ...adviceWithoutSite(site, path),
     ...(first.kind === 'lesson' ? [`To check it on every save, run npm run learn ${first.number}`] : []),
     ...(later.length === 0 ? [] : ['After it, or if you skip it:', ...listStops(later, site)]),
   ]
@@ -50,7 +50,12 @@ export function listStops(stops: readonly Stop[], site: Site): readonly string[]
 }
 
 export function addressOf(stop: Stop, { origin }: Site): string {
-  return `${origin}${detailsOf(stop).path}`
+  return `${origin}${pathOfStop(stop)}`
+}
+
+/** Returns the stop's address without the origin. */
+export function pathOfStop(stop: Stop): string {
+  return detailsOf(stop).path
 }
 
 function detailsOf(stop: Stop): { readonly heading: string; readonly path: string } {

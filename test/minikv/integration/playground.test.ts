@@ -381,7 +381,7 @@ gateRuns().for(['2b', '5c'])(
     const report = await checkStep({ ...places, step, only: true })
     const { name, failure } = report.checks.find(({ state }) => state === 'failed') ?? {}
     const check = basename(failure?.replayFile ?? '')
-    const subject = { folder: MINE, site: { origin: '', isRunning: true }, help: '', command: () => '' }
+    const subject = { folder: MINE, site: { origin: '', isRunning: true, root }, help: '', command: () => '' }
     const [, run = ''] = /^watch: +\/run\/(.*)$/m.exec(formatEnding(report, subject)) ?? []
     expect(pageOfRun(site.root, run)).toBe(`/${findStep(step).page}.html?check=${basename(check, '.jsonl')}`)
     const failed = (await site.run({ step, check })).run ?? expect.unreachable() // the reader's, even without progress

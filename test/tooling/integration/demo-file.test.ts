@@ -18,7 +18,7 @@ function run(...args: readonly string[]) {
 test('the file prints the demo once, and reads its flags', () => {
   const golden = readText(join(root, 'test/11-transactions/golden/demo.txt'))
   const { status, stdout } = run(DEMO)
-  expect(stdout.replace(/\nThen build it yourself: .*\n.*npm start.*\n$/, '')).toBe(golden)
+  expect(stdout.replace(/\nThen build it yourself: .*\nRead .*\n.*npm start.*\n$/, '')).toBe(golden)
   expect(status).toBe(0)
   expect(run(DEMO, '--crashes', '100').stdout).toContain('12 of 12 coordinators crashed')
 })

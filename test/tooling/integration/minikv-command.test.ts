@@ -102,7 +102,7 @@ test('-t runs one check, shows type errors without failing, and records no pass'
 test('the watcher checks a save, recognises the solved steps, and names the next page', async () => {
   const { next } = start(COMMAND)
   await next(
-    /:5173\/01-message-passing\/minikv#step-1b-1\n.*run npm start.*\nTo begin, run npm run minikv next 1b\.1\nSave a file/,
+    /:5173\/01-message-passing\/minikv#step-1b-1\n.*npm start.*\nTo begin, run npm run minikv next 1b\.1\nSave a file/,
   )
   writeMine(new Map([...programAfter(book, '1b'), ['main.ts', 'let = = 1']]))
   await next(/place: +chapters\/minikv\/main\.ts:1\n/)

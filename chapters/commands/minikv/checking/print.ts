@@ -5,7 +5,7 @@ import { capitalLabelOf, labelOf } from '#minikv-checks/step-order'
 import type { TypeDiagnostic } from '../../exercise-runner/report.ts'
 import { forShell } from '../../terminal/for-shell.ts'
 import { fitOnScreen, type Screen } from '../../terminal/screen.ts'
-import { adviceToStart, type Site } from '../../terminal/site-address.ts'
+import { adviceWithoutSite, type Site } from '../../terminal/site-address.ts'
 import { wrap } from '../../terminal/wrap.ts'
 
 /** A report, with the program's type errors. They are advice, and never fail a step. */
@@ -25,6 +25,11 @@ export interface Subject {
   command(step: string, flags: string): string
 }
 
+/** The section of the book that explains how to debug a failure. */
+export const DEBUGGING = '/debugging#minikv'
+
+/** Matches the line with which a failure links to its lesson. */
+const LESSON = /^Read (\/\d\d-\S+)$/m
 const COLUMNS = 80
 const OUTPUT_LINES_MAX = 5
 /** The room that a failure's name and its 16 lines leave on a screen of 24, with the prompt. */
@@ -91,7 +96,7 @@ export function formatEnding(report: Verdict, subject: Subject, screen?: Screen,
     `${summarize(report, failed)} See ${subject.help}`,
     ...where,
     ...(site && replayFile ? [`watch:  ${site.origin}/run/${basename(replayFile, '.jsonl')}`] : []),
-    ...(site === undefined ? [] : adviceToStart(site)),
+    ...(site === undefined ? [] : adviceWithoutSite(site, LESSON.exec(text)?.[1] ?? DEBUGGING)),
     `rerun:  ${forShell(subject.command(id, isLoadError ? '' : rerunFlags(failed.failure)))}`,
   ]
   const footer = [...(lines.length < FOOTER_LINES ? [''] : []), ...lines].join('\n')
@@ -125,7 +130,7 @@ export function formatObstacle({ name, step, checkpoint = step }: CheckReport): 
 
 /** Completes the link to the lesson, of which a check knows only the path. The longest leave no room for `Read`. */
 function withAddress(line: string, site: Site | undefined): string {
-  const path = /^Read (\/\d\d-\S+)$/.exec(line)?.[1]
+  const path = LESSON.exec(line)?.[1]
   if (site === undefined || path === undefined) return line
   const whole = `Read ${site.origin}${path}`
   return whole.length <= COLUMNS ? whole : `${site.origin}${path}`

@@ -1,7 +1,7 @@
 /** Describes a program in the book's folder for the reports of its checks. */
 import { findSite } from '../../terminal/site-address.ts'
 import { MINE, OURS } from '../folder.ts'
-import type { Subject } from './print.ts'
+import { DEBUGGING, type Subject } from './print.ts'
 
 /** Returns the reader's program, or ours. */
 export function subjectOf(root: string, isOurs: boolean): Subject {
@@ -9,7 +9,7 @@ export function subjectOf(root: string, isOurs: boolean): Subject {
   return {
     folder: isOurs ? OURS : MINE,
     site,
-    help: `${site.origin}/debugging#minikv`,
+    help: `${site.origin}${DEBUGGING}`,
     command: (step, flags) => `npm run minikv check ${step}${isOurs ? ' ours' : ''}${flags && ` -- ${flags}`}`,
   }
 }
