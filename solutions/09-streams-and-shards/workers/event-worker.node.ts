@@ -10,6 +10,7 @@ import { commandHint } from '#key-value-service/config/command-hint.node'
 import { bundled } from '#key-value-service/process/bundler.node'
 import type { KeyOf } from '#streams-and-shards/workers/dead-letter-policy'
 import type { EventHandler } from '#streams-and-shards/workers/effect'
+import { patchEncodeInto } from '#streams-and-shards/workers/encode-into.node'
 
 /** The object that the module exports as `worker`. */
 export interface EventWorker {
@@ -38,6 +39,7 @@ const REQUIREMENTS: readonly (readonly [keyof EventWorker, isRight: (value: unkn
 
 /** Loads a TypeScript or JavaScript module. Rejects with a `UsageError` that names the file and the problem. */
 export async function loadEventWorker(file: string): Promise<EventWorker> {
+  patchEncodeInto()
   const module = await load(resolve(file)).catch((error: unknown) => {
     throw new UsageError(`--worker ${file} can't be loaded: ${reasonOf(error)}`)
   })

@@ -1,11 +1,18 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { beforeEach, describe, expect, onTestFinished, test } from 'vitest'
 import { UsageError } from '#key-value-service/address'
 import { loadEventWorker } from '#streams-and-shards/workers/event-worker.node'
 
 const rest = "log: 'orders', partitions: 4, decide: async () => ({ writes: new Map(), events: [] }), keyOf: () => ''"
+
+beforeEach(() => {
+  const { encodeInto } = TextEncoder.prototype
+  return () => {
+    TextEncoder.prototype.encodeInto = encodeInto
+  }
+})
 
 async function written(text: string, name = 'billing.ts'): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'quorum-worker-'))
@@ -32,6 +39,32 @@ test('JavaScript may import TypeScript', async () => {
   )
   await writeFile(join(dirname(file), 'group.ts'), "export const group: string = 'billing'")
   expect(await loadEventWorker(file)).toMatchObject({ group: 'billing' })
+})
+
+describe('encodeInto', () => {
+  /** Returns what a worker's `encodeInto` returns and writes, in a module that takes the method when it is loaded. */
+  async function encodeInWorker(text: string, size: number): Promise<unknown> {
+    const source = `
+      const encoder = new TextEncoder()
+      const encodeInto = encoder.encodeInto.bind(encoder)
+      const bytes = new Uint8Array(${size + 2})
+      const result = encodeInto(${JSON.stringify(text)}, bytes.subarray(1, -1))
+      export const worker = { group: 'billing', ${rest}, ...result, text: new TextDecoder().decode(bytes) }`
+    return loadEventWorker(await written(source, 'worker.mjs'))
+  }
+
+  test.each([
+    ['Cyrillic', 'ж'.repeat(300)],
+    ['Hebrew', 'ש'.repeat(300)],
+    ['mostly ASCII', `${'a'.repeat(52)}ж`],
+  ])('writes all of a %s text that fits exactly', async (_, text) => {
+    const size = Buffer.byteLength(text)
+    expect(await encodeInWorker(text, size)).toMatchObject({ read: text.length, written: size, text: `\0${text}\0` })
+  })
+
+  test('still writes the beginning of a text that does not fit', async () => {
+    expect(await encodeInWorker('aжж', 4)).toMatchObject({ read: 2, written: 3, text: '\0aж\0\0' })
+  })
 })
 
 test.each([
