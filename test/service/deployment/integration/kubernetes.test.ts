@@ -18,7 +18,10 @@ test('pods become ready together, stop gracefully, and are rejected after losing
   const folder = temporaryFolder('pods')
   const machines = new Machines(folder, await freePort())
   const commands = commandsOn('handbook/deployment.md', 'Kubernetes')
-  for (const command of commands) if (/kv init|kubectl apply/.test(command)) await machines.type(command)
+  const steps = commands.filter((command) => /kv init|kv upgrade|kubectl apply/.test(command))
+  const names = steps.map((command) => /kv (\w+)/.exec(command)?.[1])
+  expect(names, 'a new release compiles the worker first').toEqual(['init', 'kubernetes', 'upgrade', 'kubernetes'])
+  for (const command of steps) await machines.type(command)
   const { items } = JSON.parse(readFileSync(join(folder, 'applied'), 'utf8')) as {
     readonly items: readonly Manifest[]
   } // a List manifest
