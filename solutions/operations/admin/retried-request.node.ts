@@ -4,7 +4,15 @@
  */
 
 import { sleep } from '#message-passing/clock'
-import { type AdminClient, AdminRequestError, type AdminTarget, readJson } from '#operations/admin/admin-client.node'
+import {
+  type AdminClient,
+  AdminRequestError,
+  type AdminTarget,
+  type NodeStatus,
+  readJson,
+  requireSupportedRelease,
+  UnsupportedRelease,
+} from '#operations/admin/admin-client.node'
 
 /** How long a request is retried: long enough for an election after the leader has failed. */
 const RETRY_PERIOD_MS = 10_000
@@ -23,6 +31,8 @@ export interface RetriedRequest {
    * failure.
    */
   readonly probe?: string
+  /** Whether the request fails, instead of being sent to a node that runs an unsupported release. */
+  readonly checksRelease?: boolean
 }
 
 /** The outcome of all attempts together. */
@@ -53,7 +63,8 @@ export async function sendWithRetries(nodes: AdminClient, request: RetriedReques
       if (result.kind === 'done') return result
       mayHaveApplied ||= result.mayHaveApplied
       const { status = NOT_DONE } = result.error
-      if (status !== NOT_DONE && status !== UNCERTAIN) return { ...result, mayHaveApplied }
+      const isFinal = result.error instanceof UnsupportedRelease || (status !== NOT_DONE && status !== UNCERTAIN)
+      if (isFinal) return { ...result, mayHaveApplied }
       errors.push(result.error)
     }
     const response = errors.find(({ status }) => status !== undefined)
@@ -69,11 +80,13 @@ export async function sendWithRetries(nodes: AdminClient, request: RetriedReques
 async function attempt(
   nodes: AdminClient,
   node: AdminTarget,
-  { path, init, probe }: RetriedRequest,
+  { path, init, probe, checksRelease }: RetriedRequest,
 ): Promise<RequestResult> {
+  const get = async (target: string) => readJson(await nodes.askNode(node, target), nodes.clock)
   let wasSent = false
   try {
-    if (probe !== undefined) await readJson(await nodes.askNode(node, probe), nodes.clock)
+    if (checksRelease) requireSupportedRelease((await get('/cluster')) as NodeStatus) // this route's response
+    if (probe !== undefined) await get(probe)
     wasSent = true
     const response = await nodes.askNode(node, path, init)
     return { kind: 'done', body: response.status === 204 ? undefined : await readJson(response, nodes.clock) }

@@ -1,5 +1,6 @@
 /** How long operator commands retry, and what they say about the outcome. */
 import { beforeEach, describe, expect, test, vi } from 'vitest'
+import { TOO_OLD } from '#key-value-service/peers/messages'
 import { AdminClient } from '#operations/admin/admin-client.node'
 import { ClusterRequests } from '#operations/admin/cluster-requests.node'
 import { membersAt } from '#operations/local-cluster/options'
@@ -115,11 +116,23 @@ describe('user', () => {
     ['remove', 'DELETE', [504, 503], /may have been removed/, 10],
     ['remove', 'DELETE', [503, 503, 503, 504, 204], /^ok$/, 0],
   ])('%s reports the %s responses %j as %s', async (action, method, responses, text, seconds) => {
-    const nodes = new ScriptedNodes(inTurn(method, responses))
+    const nodes = new ScriptedNodes(inTurn(method, responses, [200, { version: '0.18.0' }]))
     expect(await nodes.finish(manageUsers(nodes.client, `${action} ada`, {}))).toEqual([
       expect.stringMatching(text),
       seconds,
     ])
+  })
+
+  test.each<[string, ScriptedResponse[]]>([
+    ['a', [[200, { id: 'a' }]]],
+    ['b', [[200, { id: 'a', version: '0.18.0' }], 503, [200, { id: 'b', version: '0.17.1' }]]],
+  ])('add sends no user to %s, which runs an unsupported release', async (id, responses) => {
+    const nodes = new ScriptedNodes(inTurn('GET', responses))
+    expect(await nodes.finish(manageUsers(nodes.client, 'add ada', {}))).toEqual([
+      `${id} ${TOO_OLD}. Nothing was changed`,
+      0,
+    ])
+    expect(nodes.requests.filter((request) => !request.includes('GET'))).toEqual([])
   })
 
   test.each(['add', 'change', 'remove'])('%s sends no change to nodes that fail a probe', async (action) => {
