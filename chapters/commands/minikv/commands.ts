@@ -218,8 +218,9 @@ async function runProgram(args: readonly string[]): Promise<void> {
   const file = mainFileOf(first === 'ours')
   const flags = [...consumed, ...(first === 'ours' || first === 'mine' ? others : args)]
   const { claimDirectory } = await import('./run-directory.ts')
-  process.argv = [process.execPath, file, ...claimDirectory(root, cwd, flags, first === 'ours')]
-  process.chdir(cwd)
+  const launch = claimDirectory(root, cwd, flags, first === 'ours')
+  process.argv = [process.execPath, file, ...launch.flags]
+  process.chdir(launch.cwd)
   Module.runMain() // unlike an import, this makes the file the entry point, with `import.meta.main`
 }
 

@@ -13,7 +13,7 @@ import { describeWork } from '../../../chapters/commands/minikv/backups/recommen
 import { resume } from '../../../chapters/commands/minikv/backups/resume.ts'
 import { openTask, startAt } from '../../../chapters/commands/minikv/backups/start.ts'
 import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
-import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { MINE, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { claimDirectory } from '../../../chapters/commands/minikv/run-directory.ts'
 import { notOnWindows, onlyOnLinux } from '../../harness/windows.ts'
 import { edit, readerAt, readFolder, startedAt } from '../core-reader.ts'
@@ -182,7 +182,7 @@ test('our program has its own directory, which starts once as a copy of a log th
   vi.spyOn(console, 'error').mockReturnValue()
   const runOursAfter = (log: string | Buffer) => {
     writeFiles(root, new Map([['.data/minikv/store.wal', log]]))
-    expect(claimDirectory(root, root, [], true)).toEqual(['--dir', '.data/minikv-ours'])
+    expect(claimDirectory(root, root, [], true).flags).toEqual(['--dir', '.data/minikv-ours'])
     return fs.readFileSync(join(root, '.data/minikv-ours/store.wal'))
   }
   expect(() => runOursAfter('a format of the reader’s own')).toThrow('ENOENT')
@@ -201,8 +201,32 @@ test('our program starts empty if the reader’s log has a name that it would re
 test('a program uses the data that its --dir names', () => {
   const root = startedAt('1a')
   const flags = ['--dir=.data/minikv-cluster/a']
-  expect(claimDirectory(root, root, flags, true)).toEqual(flags)
+  expect(claimDirectory(root, root, flags, true).flags).toEqual(flags)
   expect([usersOf(root, 'minikv'), usersOf(root, 'minikv-cluster')]).toEqual([[], [String(process.pid)]])
+})
+
+describe('a run that is typed in another folder', () => {
+  test("counts as a user of the book's data, and says nothing", () => {
+    const root = startedAt('1a')
+    const printed = vi.spyOn(console, 'error').mockReturnValue()
+    expect(claimDirectory(root, join(root, MINE), [], false)).toEqual({ cwd: root, flags: [] })
+    expect([usersOf(root, 'minikv'), printed.mock.calls]).toEqual([[String(process.pid)], []])
+  })
+
+  test.each([
+    ['.data/minikv', false],
+    ['.data/minikv-ours', true],
+  ])("leaves that folder's %s alone, and prints the --dir that opens it", (directory, isOurs) => {
+    const root = startedAt('1a')
+    const typedIn = join(root, MINE)
+    for (const folder of [root, typedIn]) writeFiles(folder, new Map([[`${directory}/log`, folder]]))
+    const printed = vi.spyOn(console, 'error').mockReturnValue()
+    expect(claimDirectory(root, typedIn, [], isOurs).cwd).toBe(root)
+    expect(claimDirectory(root, typedIn, ['--dir', directory], isOurs).cwd).toBe(typedIn)
+    claimDirectory(root, root, [], isOurs)
+    expect(printed.mock.calls).toEqual([[expect.stringMatching(` --dir ${directory}$`)]])
+    expect(fs.readFileSync(join(typedIn, directory, 'log'), 'utf8')).toBe(typedIn)
+  })
 })
 
 test('a killed process that its parent never reaps no longer uses the data', async (context) => {

@@ -1,7 +1,7 @@
 /** `npm run minikv`, as a reader runs it. */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
@@ -186,6 +186,16 @@ test('run passes flags, input and the exit code through, and prints nothing of i
   writeMine(new Map([['main.ts', code]]))
   const { status, stdout } = node([...COMMAND, 'run', '--dir', 'a b', '--help'], clone.root, 'typed')
   expect([status, stdout]).toEqual([3, '--dir|a b|--help\ntyped'])
+})
+
+test("run starts the program in the book's folder, or with --dir in the folder in which it was typed", () => {
+  writeMine(new Map([['main.ts', 'console.log(process.cwd())']]))
+  const typedIn = join(clone.root, MINE)
+  const folderOf = (...flags: readonly string[]) => {
+    const options = { cwd: clone.root, env: { ...env, INIT_CWD: typedIn }, encoding: 'utf8' } as const
+    return spawnSync(process.execPath, [...COMMAND, 'run', ...flags], options).stdout.trim()
+  }
+  expect([folderOf(), folderOf('--dir', 'here')]).toEqual([realpathSync(clone.root), realpathSync(typedIn)])
 })
 
 test('npm run reset minikv keeps the files that the reader has added', () => {
