@@ -12,6 +12,7 @@ import {
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { lineEndOf } from '../commands/files/text-file.ts'
+import { MINE } from '../commands/minikv/folder.ts'
 import { backupFor } from '../commands/reader-files/backup.ts'
 import { isPristine, withoutNotice } from '../commands/reader-files/fingerprint.ts'
 import type { FilePlan } from './merge-plan.ts'
@@ -181,9 +182,14 @@ export class WorkingTree {
    * where a backup is needed.
    */
   #clear(next: string): void {
+    // Git would refuse to write through a symlink, or replace it. It skips the files that are already in the index.
+    const isMinikvLinked = this.#linksAmong([MINE]).size > 0
+    if (isMinikvLinked) this.#repository.run(['reset', '--quiet', next, '--', MINE])
     const changing = new Set(this.#repository.changed('HEAD', next))
     const known = new Set(this.#repository.filesOf('HEAD'))
-    const inTheWay = [...changing].filter((path) => this.#isFile(path))
+    const inTheWay = [...changing].filter(
+      (path) => this.#isFile(path) && !(isMinikvLinked && path.startsWith(`${MINE}/`)),
+    )
     const dirty = new Set(this.#repository.changed('HEAD'))
     const edited = inTheWay.filter((path) => known.has(path) && dirty.has(path))
     if (edited.length > 0) this.#repository.run(['checkout', '--quiet', 'HEAD', '--', ...edited])

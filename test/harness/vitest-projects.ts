@@ -76,6 +76,7 @@ function withIntegration({ test, plugins = [], ...vite }: Project): TestProjectI
 
 const forAuthors: ViteUserConfig = {
   ...viteTransformOptions,
+  root, // Vitest may have been started in one of the reader's folders
   test: {
     ...withoutModuleCache,
     pool: 'threads',

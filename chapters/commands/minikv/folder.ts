@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } f
 import { dirname, join } from 'node:path'
 import { readText } from '../files/text-file.ts'
 import { fingerprint } from '../reader-files/fingerprint.ts'
+import { FOLDER_CONFIG } from '../self-check/folder-config.ts'
 
 /** The reader's program, relative to the root. */
 export const MINE = 'chapters/minikv'
@@ -17,9 +18,13 @@ const TEST_ENTRY = /\.(?:test|spec)\.[cm]?[jt]sx?$|^__snapshots__$/
 /** Stops the search in a cycle of symlinks. */
 const DEPTH_MAX = 8
 
-/** Whether an entry of the folder can be part of the program. Hidden entries, such as `.git`, and tests are not. */
+/**
+ * Whether an entry of the folder can be part of the program. Hidden entries, such as `.git`, tests and our Vitest
+ * configuration are not.
+ */
 export function isProgramEntry(name: string): boolean {
-  return !name.startsWith('.') && name !== 'node_modules' && !name.includes('.mine-backup') && !isTestEntry(name)
+  const isForTools = name === 'node_modules' || name === FOLDER_CONFIG
+  return !name.startsWith('.') && !isForTools && !name.includes('.mine-backup') && !isTestEntry(name)
 }
 
 /** Whether the entry is one of the reader's own test files, or the folder of their snapshots. */

@@ -10,11 +10,13 @@ import { listBackups } from '../../../chapters/commands/minikv/backups/backups.t
 import { resume } from '../../../chapters/commands/minikv/backups/resume.ts'
 import { openTask } from '../../../chapters/commands/minikv/backups/start.ts'
 import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
+import { MINE } from '../../../chapters/commands/minikv/folder.ts'
 import { currentStep } from '../../../chapters/commands/minikv/progress/passes.ts'
 import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
 import { readFacts, readSnapshot } from '../../../chapters/commands/progress/facts.ts'
 import { standingOf } from '../../../chapters/commands/progress/standing.ts'
 import { isEdited, readExerciseFiles } from '../../../chapters/commands/progress/work-files.ts'
+import { FOLDER_CONFIG, folderConfigFor } from '../../../chapters/commands/self-check/folder-config.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../harness/windows.ts'
 import { packagesOf, sharedRelease } from '../../released/checkout.ts'
@@ -69,10 +71,15 @@ test.for(CORE_RELEASES)(
     const second = readFolder(root)
 
     const head = run(book, 'git', 'rev-parse', 'HEAD')
+    const config = { [FOLDER_CONFIG]: folderConfigFor(MINE) }
     npm('update', head)
     install(root)
     expect(run(root, 'git', 'rev-parse', 'HEAD')).toBe(head)
-    expect([currentStep(root).id, progressOf(root), readFolder(root)]).toEqual(['1b.2', 'gggww', second])
+    expect([currentStep(root).id, progressOf(root), readFolder(root)]).toEqual([
+      '1b.2',
+      'gggww',
+      { ...second, ...config },
+    ])
     expect(standingOf(readFacts(root)).current).toBe('minikv')
     expect(listBackups(root)).toMatchObject([{ hasOwnCode: false }, { checkpoint: '1b.2', written: ['1b.1'] }])
     expect(npm('minikv', 'resume')).toMatch(/resume minikv\.mine-backup$/)
@@ -81,7 +88,7 @@ test.for(CORE_RELEASES)(
     openTask(root, findStep('2a.2'))
     expect(progressOf(root)).toBe('gggwwgf')
     resume(root, 'minikv.mine-backup')
-    expect([progressOf(root), readFolder(root)]).toEqual(['gggwf', first])
+    expect([progressOf(root), readFolder(root)]).toEqual(['gggwf', { ...first, ...config }])
   },
 )
 

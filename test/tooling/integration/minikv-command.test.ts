@@ -202,7 +202,7 @@ test('npm run reset minikv keeps the files that the reader has added', () => {
   writeMine(new Map([['raft/log.ts', '// mine']]))
   const { stdout } = node(['chapters/commands/launch.mjs', 'chapters/commands/reset.ts', 'minikv'])
   expect(clone.read(`${/saved in (\S+)\./.exec(stdout)?.[1]}raft/log.ts`)).toBe('// mine')
-  expect(readdirSync(join(clone.root, MINE))).toEqual(['main.ts'])
+  expect(readdirSync(join(clone.root, MINE))).toEqual(['main.ts', 'vitest.config.mjs'])
 })
 
 test('nodes that outlive a killed cluster command still count as users of their data', async (context) => {
@@ -294,6 +294,7 @@ test('export takes a project back to an earlier step only with --downgrade', () 
   expect(allowed.stdout).toMatch(/cd ['"]my project['"]\n/)
   expect([allowed.status, read('tools/step.txt')]).toEqual([0, '1a\n'])
   expect(read('src/own.test.ts')).toBe('// mine')
+  expect(existsSync(join(project, 'src/vitest.config.mjs'))).toBe(false)
 })
 
 test('an exported project installs its packages, and npm test loses no flag', {

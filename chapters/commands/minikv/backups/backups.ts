@@ -7,6 +7,7 @@ import { readText } from '../../files/text-file.ts'
 import { readProgress, renameWhenFree } from '../../progress/progress.ts'
 import { isProgress, type Progress } from '../../progress/progress-record.ts'
 import { backupFor } from '../../reader-files/backup.ts'
+import { FOLDER_CONFIG } from '../../self-check/folder-config.ts'
 import { minikvRecords } from '../find-step.ts'
 import { MINE, programPaths } from '../folder.ts'
 import { POSITION } from '../progress/position.ts'
@@ -128,9 +129,9 @@ function describeBackup(root: string, name: string): Backup {
   const modifiedMs = fs.lstatSync(folder, { throwIfNoEntry: false })?.mtimeMs ?? 0
   const hasData = dataFoldersIn(join(folder, SAVED_DATA)).length > 0
   try {
-    const [manifest, paths] = [readManifest(folder), pathsWithPosition(folder)]
+    const manifest = readManifest(folder)
     if (programPaths(folder).length === 0) throw new Error('It holds no program.')
-    const missing = manifest?.files.filter((path) => !paths.includes(path)) ?? []
+    const missing = manifest?.files.filter((path) => !fs.lstatSync(join(folder, path), { throwIfNoEntry: false })) ?? []
     if (missing.length > 0)
       throw new Error(`It has lost ${missing.join(', ')}. To resume the other files, delete its ${MANIFEST}.`)
     const state = stateOfFolder(root, manifest?.progress ?? {}, folderOfBackup(name))
@@ -145,10 +146,10 @@ function describeBackup(root: string, name: string): Backup {
   }
 }
 
-/** Returns the names at the top of a backup, without those of the book's own records. */
+/** Returns the names at the top of a backup, without those of the book's own files. */
 function namesIn(folder: string): readonly string[] {
-  const records = [MANIFEST, SAVED_DATA, basename(POSITION)]
-  return fs.readdirSync(folder).filter((name) => !records.includes(name))
+  const ours = [MANIFEST, SAVED_DATA, basename(POSITION), FOLDER_CONFIG]
+  return fs.readdirSync(folder).filter((name) => !ours.includes(name))
 }
 
 function readManifest(folder: string): Manifest | undefined {
