@@ -1,8 +1,9 @@
 /** Checks that simulations are deterministic across runtimes, by comparing a browser with Node's golden file. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { build, defaultClientConditions } from 'vite'
+import { build } from 'vite'
 import { expect, test } from 'vitest'
+import { importConditions } from '../../.vitepress/import-conditions.ts'
 import { launchBrowser } from './browser.ts'
 
 const root = join(import.meta.dirname, '../..')
@@ -26,7 +27,7 @@ async function bundle(file: string): Promise<string> {
     root,
     configFile: false,
     logLevel: 'error',
-    resolve: { conditions: [...defaultClientConditions] },
+    resolve: importConditions.resolve,
     build: {
       write: false,
       minify: false,

@@ -8,10 +8,11 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { basename, join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
-import { createVitest, type TestCase } from 'vitest/node'
+import { type CliOptions, createVitest, type TestCase } from 'vitest/node'
 import { readCommand, runMain } from '../../chapters/commands/command-line.ts'
 import { findChapter, readBook } from '../../chapters/commands/contents/exercises.ts'
 import { PageOrder } from '../../chapters/commands/exercise-runner/sequencer.ts'
+import { viteTransformOptions } from '../../chapters/commands/exercise-runner/settings.ts'
 import { filesBelow } from '../../chapters/commands/files/files.ts'
 import { machine, programHash } from '../bench/versions.ts'
 import type {} from '../harness/simulated.ts' // declares the metadata that a check records
@@ -79,7 +80,7 @@ async function runChecks(root: string, files: readonly string[], only?: string):
       process.stderr.write(`${check.violation === undefined ? 'passed' : 'FAILED'}  ${check.file}: ${check.name}\n`)
     },
   }
-  const vitest = await createVitest('test', {
+  const options: CliOptions = {
     root,
     config: false,
     include: [...files],
@@ -93,7 +94,8 @@ async function runChecks(root: string, files: readonly string[], only?: string):
     watch: false,
     update: 'none',
     ...(only === undefined ? {} : { testNamePattern: only }),
-  })
+  }
+  const vitest = await createVitest('test', options, viteTransformOptions)
   try {
     const { unhandledErrors, testModules } = await vitest.start()
     const errors = [...unhandledErrors, ...testModules.flatMap((module) => [...module.errors()])]

@@ -5,6 +5,12 @@ import { readText } from '../files/text-file.ts'
 /** For each name or pattern, a path, or a path for each condition. */
 export type ImportsTable = Readonly<Record<string, string | Readonly<Record<string, string>>>>
 
+/**
+ * Every Vite or Vitest configuration of the book must set this condition. Vite sets `development` by itself, and with
+ * only that, an exercise's name leads to `self-check/missing-config.ts`.
+ */
+export const BOOK_CONDITION = 'book'
+
 /** Reads the table of the book in `root`. */
 export function readImports(root: string): ImportsTable {
   return JSON.parse(readText(join(root, 'package.json'))).imports

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createServer, type ViteDevServer } from 'vite'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { importConditions } from '../../../.vitepress/import-conditions.ts'
 import { mutatedModulesPlugin } from '../../../.vitepress/mutant-workers.ts'
 import { introCaptionOf } from '../../../.vitepress/theme/figures/cluster/caption.ts'
 import { ClusterHistory } from '../../../.vitepress/theme/figures/cluster/history.ts'
@@ -119,6 +120,7 @@ describe('an enabled planted mistake', () => {
   let server: ViteDevServer
   beforeAll(async () => {
     server = await createServer({
+      ...importConditions,
       configFile: false,
       root,
       logLevel: 'silent',

@@ -1,8 +1,8 @@
 /** Every way to select work with plain Vitest, on code in every state. No run may pass while code that it selects is wrong. */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { rmSync } from 'node:fs'
+import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
 import { MINE, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { fingerprintOfMine } from '../../../chapters/commands/minikv/progress/passes.ts'
 import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
@@ -43,7 +43,7 @@ const EXERCISE_WAYS: readonly Way[] = [
   { args: ['run', 'varint.ts'], cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
   {
     args: ['run', '2.1-zigzag'],
-    cwd: 'test/02-serialization',
+    cwd: MINE,
     untouched: [1, /To begin it, edit .*varint\.ts.*--project reference/s],
   },
   { args: ['run', 'my-sign'], untouched: [1, /No test files found/] },
@@ -70,7 +70,8 @@ const EXERCISE_WAYS: readonly Way[] = [
 
 const MINIKV_WAYS: readonly Way[] = [
   { args: ['run'], untouched: [0, NONE_BEGUN] },
-  { args: ['run', 'main.ts', '--config', '../../vitest.config.ts'], cwd: MINE, untouched: [0, NONE_BEGUN] },
+  { args: ['run'], cwd: MINE, inGate: 'regressed', untouched: [0, NONE_BEGUN] },
+  { args: ['run', 'main.ts'], cwd: MINE, untouched: [0, NONE_BEGUN] },
   { args: ['run', '-t', 'DEL'], untouched: [0, NONE_BEGUN] },
   { args: ['run', '--changed'], untouched: [0, OURS] },
 ]
@@ -81,6 +82,13 @@ const inherited = Object.entries(process.env).filter(
 )
 const env = { ...Object.fromEntries(inherited), NO_COLOR: '1' }
 const git = (...args: readonly string[]) => execFileSync('git', args, { cwd: clone.root, env })
+
+function vitest(words: readonly string[], folder = ''): { readonly status: number | null; readonly output: string } {
+  const args = [join(clone.root, 'node_modules/vitest/vitest.mjs'), ...words]
+  const cwd = join(clone.root, folder)
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8' })
+  return { status, output: stdout + stderr }
+}
 
 function commit(): void {
   git('add', '.')
@@ -131,10 +139,7 @@ describe.for([
       test(`vitest ${way.args.join(' ')}`, exhaustiveUnless(way.inGate === state), () => {
         if (state !== 'untouched') write(state)
         if (way.ownTest !== undefined) clone.write(way.ownTest, OWN_TEST)
-        const args = [join(clone.root, 'node_modules/vitest/vitest.mjs'), ...way.args]
-        const cwd = join(clone.root, way.cwd ?? '')
-        const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8' })
-        const output = stdout + stderr
+        const { status, output } = vitest(way.args, way.cwd)
         const expected = {
           untouched: way.untouched,
           right: [0, /Tests +\d+ passed/],
@@ -144,4 +149,30 @@ describe.for([
         if (state !== 'untouched') expect(output).not.toMatch(OURS)
       })
   })
+})
+
+describe("without the book's configuration, a test of an exercise's name stops", () => {
+  test('in a folder that the reader has made, and names the cache to delete', () => {
+    const folder = `${CHAPTER}/my-tests`
+    writeFiles(join(clone.root, folder), new Map([['own.test.ts', OWN_TEST]]))
+    onTestFinished(() => rmSync(join(clone.root, folder), { recursive: true }))
+    const { status, output } = vitest(['run'], folder)
+    expect([status, output]).toEqual([1, expect.stringContaining(`Run npx vitest in ${clone.root},`)])
+    const [, cache = ''] = /Also delete (.*?)\. This run/.exec(output) ?? []
+    expect(readdirSync(cache)).toEqual(['.vite'])
+  })
+
+  test("with a configuration of the reader's, and doesn't tell them to delete the book's packages", () => {
+    clone.write(`${CHAPTER}/own.test.ts`, OWN_TEST)
+    clone.write('own.config.mjs', `export default { test: { include: ['${CHAPTER}/own.test.ts'] } }`)
+    const { status, output } = vitest(['run', '--config', 'own.config.mjs'])
+    expect([status, output]).toEqual([1, expect.stringContaining('without --config')])
+    expect(output).not.toContain(`Also delete ${clone.root}`)
+  })
+})
+
+test("in minikv's folder, Vitest runs the book's tests too, and leaves no node_modules there", () => {
+  const { status, output } = vitest(['run', '--project', 'reference', '2.1-zigzag'], MINE)
+  expect([status, output]).toEqual([0, expect.stringMatching(/Tests +\d+ passed/)])
+  expect(readdirSync(join(clone.root, MINE))).not.toContain('node_modules')
 })
