@@ -4,9 +4,6 @@
  */
 import type { MarkdownRenderer } from 'vitepress'
 
-/** Matches such a fold in a page's Markdown. */
-export const FOR_WRITING_EVERYTHING = /^(:{3,}) details If you write everything(?:: [^\n]+)?$.*?^\1$/gms
-
 /** Matches such a fold in the rendered page. */
 export const RENDERED_FOLD = /<details class="for-everything .*?<!-- end of fold -->/gs
 

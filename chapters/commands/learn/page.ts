@@ -3,8 +3,10 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { ts } from '../compiler/compiler.mjs'
 import type { Exercise } from '../contents/exercises.ts'
+import { findHintFolds } from '../contents/page-hints.ts'
 import { readText } from '../files/text-file.ts'
 import { taggedParts } from '../reader-files/stub.ts'
+import { plainText } from '../terminal/plain-text.ts'
 
 /** One hint of a page. */
 export interface Hint {
@@ -17,8 +19,10 @@ export interface Hint {
 export function readHints(root: string, exercise: Exercise): readonly Hint[] {
   const path = join(root, exercise.page)
   if (!existsSync(path)) return []
-  const blocks = readText(path).matchAll(/^::: details (Hint \d+.*)\n([\s\S]*?)^:::$/gm)
-  return [...blocks].map(([, title = '', text = '']) => ({ title: title.trim(), text: plain(text) }))
+  return findHintFolds(readText(path)).map(({ title, markdown }) => ({
+    title: plainText(title),
+    text: plainText(markdown),
+  }))
 }
 
 /** Returns the reference code of each part that the reader writes, under the name of its file. */
@@ -34,9 +38,4 @@ export function readSolution(root: string, exercise: Exercise): string {
     return [reference, ...parts].join('\n\n')
   })
   return files.join('\n\n')
-}
-
-/** Removes link targets from Markdown. */
-function plain(markdown: string): string {
-  return markdown.replaceAll(/\[([^\]]+)\]\([^)]*\)/g, '$1').trim()
 }
