@@ -1,5 +1,5 @@
 /** A temporary copy of the book, for tests of a reader who writes the core. */
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { filesBelow } from '../../chapters/commands/files/files.ts'
@@ -28,6 +28,12 @@ export function startedAt(id: string): string {
 export async function readerAt(id: string): Promise<string> {
   const root = startedAt(id)
   await next(root)
+  return root
+}
+
+/** Links the book's pages into a copy, and returns its root. */
+export function withPages(root: string): string {
+  symlinkSync(join(book, 'docs'), join(root, 'docs'), 'junction')
   return root
 }
 

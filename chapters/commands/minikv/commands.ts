@@ -4,21 +4,21 @@ import Module from 'node:module'
 import { join } from 'node:path'
 import { CommandLineError, flagsConsumedByNpm, readCommand, runMain } from '../command-line.ts'
 import { isLinked, root } from '../files/root.ts'
-import { TO_BEGIN } from '../progress/route-advice.ts'
 import { forShell } from '../terminal/for-shell.ts'
-import { invitationToRead } from '../terminal/site-address.ts'
 import { wrap } from '../terminal/wrap.ts'
 import { addUser, useData } from './backups/data-users.ts'
 import { parseInteger } from './cluster/node-flags.ts'
 import type { Program } from './cluster/temporary-cluster.ts'
-import { findStep, pathOf } from './find-step.ts'
+import { findStep } from './find-step.ts'
 import { MINE, OURS } from './folder.ts'
 import { untilInterrupted } from './interrupt.ts'
-import { currentStep, isUnstarted } from './progress/passes.ts'
+import { currentStep, requireState } from './progress/passes.ts'
 import { isCore, readPosition } from './progress/position.ts'
 import { STEPS } from './steps.ts'
 
 const USAGE = `npm run minikv                 checks your current step, again on every save
+npm run minikv status          says where you are, without running a check
+npm run minikv hint [STEP]     prints the hint for your task, or for that step
 npm run minikv next [STEP]     supplies the next checkpoint and names your task;
                                with STEP, skips checkpoints that have no task,
                                and solves the tasks that may be skipped
@@ -110,9 +110,13 @@ async function main([command, ...args]: readonly string[]): Promise<number> {
     }
     case 'export':
       return exportProject(args)
-    case 'status':
     case 'hint':
-      throw new CommandLineError(`npm run minikv has no command "${command}".\n${adviceInsteadOf(command)}`)
+      return showHint(word('one step'))
+    case 'status': {
+      readCommand(args, { name, options: {}, positionals: [0, 'no arguments'] })
+      console.log((await import('./status.ts')).describeStatus(root, 'npm run minikv'))
+      return 0
+    }
     default: {
       const meant = /^\d[a-z](?:\.\d)?$|^ours$|^--seed|^--inspect|^-t$/.test(command)
         ? `; try npm run minikv check ${command}`
@@ -122,15 +126,12 @@ async function main([command, ...args]: readonly string[]): Promise<number> {
   }
 }
 
-function adviceInsteadOf(command: 'status' | 'hint'): string {
-  if (command === 'status')
-    return 'To see your progress, run npm run chapter\nTo check your current checkpoint, run npm run minikv check'
-  if (isUnstarted(root)) return `Each task has its hint on its page. To get your first task, run\n${TO_BEGIN}`
-  return [
-    'Each task has its hint on its page, below the task.',
-    invitationToRead(root, pathOf(currentStep(root))),
-    'To see how your code differs from ours, run npm run minikv compare',
-  ].join('\n')
+async function showHint(id: string | undefined): Promise<number> {
+  const named = id === undefined ? undefined : findStep(id)
+  const { currentHelp, helpAt } = await import('./hint.ts')
+  const state = requireState(root)
+  console.log((named === undefined ? currentHelp(root, state) : helpAt(root, state, named)).text)
+  return 0
 }
 
 async function checkOnce(args: readonly string[]): Promise<number> {

@@ -1,6 +1,7 @@
-/** The list that `npm run chapter` prints, with the reader's progress in each chapter. */
+/** The list that `npm run chapter` prints, with the reader's progress in each chapter, and their place. */
 import type { Chapter, Exercise } from '../contents/exercises.ts'
 import { chapterProgress, describeChapterProgress } from './chapter-progress.ts'
+import { describePlace } from './current-place.ts'
 import { type Progress, readProgress } from './progress.ts'
 import { isUnchecked } from './recheck.ts'
 import { isOptionalExercise } from './route.ts'
@@ -9,12 +10,12 @@ const NAME_COLUMNS = 28
 const COUNT_COLUMNS = 52
 
 /** `command` is the command as the user has typed it. `showsAll` also counts the optional exercises if none is begun. */
-export function listChapters(
+export async function listChapters(
   root: string,
   book: readonly Chapter[],
   command: string,
   { showsAll }: { readonly showsAll: boolean },
-): string {
+): Promise<string> {
   const isReaders = command.startsWith('npm') // an installed package has no reader's solutions
   const progress = isReaders ? readProgress(root) : {}
   const exercises = isReaders ? book.flatMap((chapter) => chapter.exercises) : []
@@ -27,6 +28,8 @@ export function listChapters(
       : [`${chapter.exercises.length} exercises`]
     return rows.map((row, index) => (index === 0 ? name : '').padEnd(NAME_COLUMNS) + row)
   })
+  const place = isReaders ? await describePlace(root, exercises) : undefined
+  if (place !== undefined) return [...lines, '', place].join('\n')
   return [
     ...lines,
     '',

@@ -31,11 +31,11 @@ export function describeUnchecked(stop: Stop, progress: Progress): string | unde
 export function describeStops(stops: readonly Stop[], site: Site, progress: Progress = {}): readonly string[] {
   const [first, ...later] = stops
   if (first === undefined) return []
-  const { heading, path } = detailsOf(first)
+  const { title, path } = detailsOf(first)
   const unchecked = describeUnchecked(first, progress)
   return [
     unchecked === undefined
-      ? `Next is ${heading}`
+      ? formatNext(first.name, title)
       : `${unchecked}.\nTo check it and see what follows, run npm run minikv check`,
     `Read ${site.origin}${path}`,
     ...adviceWithoutSite(site, path),
@@ -58,9 +58,15 @@ export function pathOfStop(stop: Stop): string {
   return detailsOf(stop).path
 }
 
-function detailsOf(stop: Stop): { readonly heading: string; readonly path: string } {
-  if (stop.kind === 'page') return { heading: `${stop.name}.`, path: stop.path }
-  if (stop.kind === 'checkpoint') return { heading: `${stop.name}: ${pc.bold(stop.step.title)}`, path: stop.path }
+/** Returns the stop's address without the origin, and its title, unless it is a page, whose name says enough. */
+export function detailsOf(stop: Stop): { readonly title?: string; readonly path: string } {
+  if (stop.kind === 'page') return { path: stop.path }
+  if (stop.kind === 'checkpoint') return { title: stop.step.title, path: stop.path }
   const exercise = findExercise(readBook(root), stop.number)
-  return { heading: `${stop.name}: ${pc.bold(exercise.title)}`, path: pathOfExercise(exercise) }
+  return { title: exercise.title, path: pathOfExercise(exercise) }
+}
+
+/** Returns the line that names what is next. */
+export function formatNext(name: string, title: string | undefined): string {
+  return title === undefined ? `Next is ${name}.` : `Next is ${name}: ${pc.bold(title)}`
 }

@@ -14,7 +14,7 @@ import { currentStep } from '../../../chapters/commands/minikv/progress/passes.t
 import { SOURCE } from '../../../chapters/commands/minikv/versions/source.ts'
 import { readProgress } from '../../../chapters/commands/progress/progress.ts'
 import { importFromFolder } from '../../../chapters/update/from-folder.ts'
-import { readerAt, readFolder, startedAt } from '../core-reader.ts'
+import { edit, readerAt, readFolder, startedAt, withPages } from '../core-reader.ts'
 import { otherCoreAt } from '../other-core/files.ts'
 
 vi.setConfig({ testTimeout: 300_000 })
@@ -82,8 +82,8 @@ test('neither a check nor an export goes beyond the position, although the code 
   expect(readProgress(root)['minikv-1b.2']).toBeUndefined()
 })
 
-test("the watcher's keys begin, stay at an unwritten task, solve it after a question, continue, and quit", async () => {
-  const root = startedAt('1b.1')
+/** Runs the watcher in a fake terminal. `press` waits for a pattern in the output that follows the key. */
+function watchInTerminal(root: string) {
   const stdin = Object.assign(new PassThrough(), { isTTY: true, setRawMode: vi.fn().mockReturnThis() })
   vi.spyOn(process, 'stdin', 'get').mockReturnValue(Object(stdin))
   vi.spyOn(process, 'stdout', 'get').mockReturnValue(Object({ isTTY: true, write: () => true }))
@@ -96,8 +96,18 @@ test("the watcher's keys begin, stay at an unwritten task, solve it after a ques
   const press = (key: string, pattern: RegExp) => {
     output = ''
     stdin.write(key)
-    return vi.waitFor(() => expect(output).toMatch(pattern), { timeout: 120_000 })
+    return waitForOutput(pattern)
   }
+  return { stdin, watching, press }
+}
+
+function waitForOutput(pattern: RegExp): Promise<void> {
+  return vi.waitFor(() => expect(output).toMatch(pattern), { timeout: 120_000 })
+}
+
+test("the watcher's keys begin, stay at an unwritten task, solve it after a question, continue, and quit", async () => {
+  const root = startedAt('1b.1')
+  const { stdin, watching, press } = watchInTerminal(root)
   await press('n', /place: +chapters\/minikv\/channel\.ts:\d+\n.*n next/)
   expect(output).not.toMatch(/✗|earlier (?:step|checkpoint)/)
   await press('n', /You stay at checkpoint 1b\.1/)
@@ -108,4 +118,33 @@ test("the watcher's keys begin, stay at an unwritten task, solve it after a ques
   stdin.write('q')
   await watching
   expect(stdin.setRawMode.mock.calls).toEqual([[true], [false]])
+})
+
+test('h and l leave a run alone, and the hint stays below the failing reports of its task', async () => {
+  const root = withPages(await readerAt('1b.1'))
+  const { press } = watchInTerminal(root)
+  await press('h', /Hint for task 1b\.1.*minikv solve\n.*place: +\S+\n\nHint for task 1b\.1.*q quit\n$/s)
+  expect(output, 'the run has not begun again').not.toMatch(/^Checkpoint 1b\.1:/m)
+  await press('l', /> ✗ 1b\.1 .*You are at checkpoint 1b\.1.*q quit\n$/s)
+  expect(output, 'the watcher is running already').not.toContain('To continue')
+  output = ''
+  edit(root, 'channel.ts', (text) => `${text}let = = 1\n`)
+  await waitForOutput(/no check could run.*\n\nHint for task 1b\.1.*q quit\n$/s)
+  output = ''
+  writeFiles(join(root, MINE), otherCoreAt('1b.1'))
+  await waitForOutput(/Checkpoint 1b\.1 passes.*q quit\n$/s)
+  expect(output).not.toContain('Hint')
+})
+
+test('a reader who writes everything has the keys h, l, r and q, and sees no hint unasked', async () => {
+  const root = withPages(startedAt('1a'))
+  edit(root, 'main.ts', (text) => `${text}export const mine = 1\n`)
+  const { stdin, watching, press } = watchInTerminal(root)
+  await waitForOutput(/\nA save runs the checks\. {3}h hint {3}l list {3}r run {3}q quit\n$/)
+  expect(output).not.toContain('Hint')
+  await press('s', /^$/)
+  await press('h', /^\nHint for checkpoint 1a\.1: why not readline\?.*minikv compare\nA save/s)
+  await press('r', /^Checkpoint 1a\.1:.*\nrerun: .*\n\nHint for checkpoint 1a\.1.*q quit\n$/s)
+  stdin.write('q')
+  await watching
 })

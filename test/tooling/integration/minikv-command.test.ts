@@ -72,10 +72,10 @@ function start(args: readonly string[], cwd = clone.root, program = process.exec
 }
 
 test.for([
-  ['hint', /hint on its page.*\nnpm run minikv next 1b\.1\n/],
-  ['status', /run npm run chapter\n.*run npm run minikv check\n/],
-] as const)('%s is no command, and names the one to use', { tags: 'exhaustive' }, ([command, advice]) => {
-  expect(minikv(command)).toMatchObject({ status: 1, stderr: expect.stringMatching(advice) })
+  ['hint', /^You have no task yet.*npm run minikv next 1b\.1\n$/s],
+  ['status', /^Stage 1 of minikv\n.*npm run minikv next 1b\.1\n$/s],
+] as const)('%s sends a new reader to their first task', ([command, advice]) => {
+  expect(minikv(command)).toMatchObject({ status: 0, stdout: expect.stringMatching(advice) })
 })
 
 test('a failed check exits with 1, fits a screen, and ends with the command that replays it', () => {

@@ -36,6 +36,8 @@ export interface PrintOptions
   readonly compiler?: 'typescript'
   /** Lines from before the run, to repeat below a failure that may have scrolled them out of view. */
   readonly reminders?: readonly string[]
+  /** Returns the hints to repeat below a report. */
+  readonly hintsBelow?: (verdict: Verdict) => readonly string[]
   /** They keep running afterwards. */
   readonly workers?: Workers | undefined
   /** Called when the step's own checks have passed, and those of earlier steps follow. */
@@ -61,7 +63,16 @@ export function isPartial({ seed, filter, selects, inspectPort }: Selection): bo
 
 /** Prints the type errors, each of the step's own checks as it passes, and the verdict. A debugger's turn comes last. */
 export async function checkAndPrint(step: Step, subject: Subject, given: PrintOptions): Promise<Verdict> {
-  const { root, compiler, workers, inspectPort, onOwnPassed, reminders: _reminders, ...rest } = given
+  const {
+    root,
+    compiler,
+    workers,
+    inspectPort,
+    onOwnPassed,
+    reminders: _reminders,
+    hintsBelow: _hints,
+    ...rest
+  } = given
   const only = (rest.filter ?? inspectPort) !== undefined
   const options = { ...rest, only, step: step.id, folder: join(root, subject.folder) }
   const written = rest.isCore ? tasksOf(step.id).map(({ file }) => file) : ['main.ts']
@@ -119,8 +130,10 @@ function printEnding(verdict: Verdict, subject: Subject, options: PrintOptions, 
   const { reminders = [], seed } = options
   const { columns, rows } = terminalScreen()
   const below = verdict.checks.some(({ failure }) => failure && !failure.isUnwritten) ? reminders : []
+  const hints = (options.hintsBelow?.(verdict) ?? []).map((hint) => `\n${hint}`)
   // The empty line stands for a note.
-  const reserved = rowsOf([...below, ''].join('\n'), { columns, rows }) + (mayShowHarm(verdict) ? HARM_ROWS : 0)
+  const reserved =
+    rowsOf([...below, ...hints, ''].join('\n'), { columns, rows }) + (mayShowHarm(verdict) ? HARM_ROWS : 0)
   const screen = process.stdout.isTTY && seed === undefined ? { columns, rows: rows - reserved } : undefined
   const output = verdict.checks.flatMap((check) => (check.state === 'failed' ? formatOutput(check) : []))
   for (const text of output) console.log(text)
@@ -129,6 +142,7 @@ function printEnding(verdict: Verdict, subject: Subject, options: PrintOptions, 
   if (isBegun) console.log(ending.slice(diagnosis.length + 1))
   else console.log(`\n${verdict.passed ? pc.green(ending) : colored(ending)}`)
   for (const line of below) console.log(pc.yellow(wrap(line)))
+  for (const hint of hints) console.log(hint)
 }
 
 /** Returns the type errors of the program in `folder`. */

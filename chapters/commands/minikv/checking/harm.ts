@@ -10,6 +10,7 @@ import { MINE } from '../folder.ts'
 import { fingerprintOfMine } from '../progress/passes.ts'
 import { checkOptionsOf, readPosition } from '../progress/position.ts'
 import { readResult, saveResults } from '../progress/results.ts'
+import type { PrintOptions } from './check-once.ts'
 import { formatEnding, type Subject, type Verdict } from './print.ts'
 import { subjectOf } from './subject.ts'
 
@@ -17,7 +18,7 @@ import { subjectOf } from './subject.ts'
 const OTHER_ROWS = 3
 
 /** The options of `showHarm`. */
-export interface HarmOptions {
+export interface HarmOptions extends Pick<PrintOptions, 'hintsBelow'> {
   /** Ends the demonstrations. The verdict is unchanged. */
   readonly signal: AbortSignal
   /** They keep running afterwards. */
@@ -37,17 +38,17 @@ export async function showHarm(root: string, verdict: Verdict, options: HarmOpti
   const addHarm = (check: CheckReport) => (check.failure ? { ...check, failure: { ...check.failure, harm } } : check)
   const whole = { ...verdict, checks: verdict.checks.map(addHarm) }
   saveResults(root, whole, files)
-  console.log(formatHarm(harm, verdict, subjectOf(root, false)))
+  console.log(formatHarm(harm, verdict, subjectOf(root, false), options.hintsBelow?.(verdict) ?? []))
   return whole
 }
 
 /** If the whole text would push the broken rule off a terminal's screen, one line replaces it. */
-function formatHarm({ text, replayFile }: Harm, verdict: Verdict, subject: Subject): string {
+function formatHarm({ text, replayFile }: Harm, verdict: Verdict, subject: Subject, hints: readonly string[]): string {
   const whole = `\n${text.replace(/^Broken promise:/m, pc.red)}`
   if (replayFile === undefined) return whole
   const screen = terminalScreen()
-  const fits =
-    !process.stdout.isTTY || rowsOf(formatEnding(verdict, subject) + whole, screen) + OTHER_ROWS <= screen.rows
+  const above = [formatEnding(verdict, subject), ...hints].join('\n\n')
+  const fits = !process.stdout.isTTY || rowsOf(above + whole, screen) + OTHER_ROWS <= screen.rows
   const shown = fits ? whole : pc.red('With this code, a client gets a wrong reply. See how:')
   return `${shown}\nwatch:  ${subject.site?.origin}/run/${basename(replayFile, '.jsonl')}`
 }

@@ -1,0 +1,45 @@
+/** Finds the tasks that are unwritten or failing, for a reader who writes the core. It runs no checks. */
+import { join } from 'node:path'
+import { stubsOf } from '#minikv-checks/contracts/sources.node'
+import type { CheckReport } from '#minikv-checks/report'
+import type { Task } from '#minikv-checks/tasks/task'
+import { tasksOf } from '#minikv-checks/tasks/tasks'
+import { recordOf, type Step, spanOf } from '../find-step.ts'
+import { MINE } from '../folder.ts'
+import { CHECKPOINTS } from '../steps.ts'
+import { isSameCode } from './bare-code.ts'
+import { readResult } from './results.ts'
+import type { ReaderState } from './state.ts'
+
+/**
+ * Returns the task that a result of the present code blames, or else the checkpoint's first that is unwritten or known to
+ * fail. If nothing tells its tasks apart, it returns them all.
+ */
+export function tasksToHelpWith(root: string, state: ReaderState, checkpoint: Step): readonly Task[] {
+  const tasks = tasksOf(checkpoint.id)
+  const failingFile = recordOf(state.records, checkpoint)?.blamedFile
+  const task =
+    taskBlamedByResults(root, state, checkpoint) ??
+    tasks.find((each) => each.file === failingFile || isUnwritten(root, state, each))
+  return task === undefined ? tasks : [task]
+}
+
+/** Returns the task that a failure among these checks blames. */
+export function blamedTask(checks: readonly CheckReport[]): Task | undefined {
+  const blamed = checks.find(({ failure }) => failure?.task !== undefined)?.failure?.task
+  return blamed && tasksOf(blamed.checkpoint).find(({ file }) => file === blamed.file)
+}
+
+/** Whether the task still has a stub. One that only changes functions has none, and is unwritten until its file changes. */
+export function isUnwritten(root: string, { position, sources }: ReaderState, task: Task): boolean {
+  const atStart = task.checkpoint === position?.checkpoint.id ? position.atStart[task.file] : undefined
+  const isUntouched = atStart !== undefined && isSameCode(sources.get(task.file), atStart)
+  return isUntouched || stubsOf(join(root, MINE), task).length > 0
+}
+
+/** The reader may have checked an earlier checkpoint by its name, so those results count too. */
+export function taskBlamedByResults(root: string, { files }: ReaderState, checkpoint: Step): Task | undefined {
+  const reached = CHECKPOINTS.slice(0, spanOf(checkpoint).last + 1).toReversed()
+  const results = reached.flatMap(({ id }) => readResult(root, id) ?? [])
+  return blamedTask(results.flatMap((result) => (result.files === files ? result.checks : [])))
+}

@@ -1,0 +1,161 @@
+/** `npm run minikv hint`: which hint a reader gets, and how it is printed. */
+import { cpSync, readdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
+import { describe, expect, test } from 'vitest'
+import type { CheckReport } from '#minikv-checks/report'
+import { TASKS } from '#minikv-checks/tasks/tasks'
+import { root as book } from '../../../chapters/commands/files/root.ts'
+import { readText } from '../../../chapters/commands/files/text-file.ts'
+import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
+import { currentHelp, helpAt, hintsBelow } from '../../../chapters/commands/minikv/hint.ts'
+import { fingerprintOfMine, readState } from '../../../chapters/commands/minikv/progress/passes.ts'
+import { record } from '../../../chapters/commands/minikv/progress/results.ts'
+import { CHECKPOINTS } from '../../../chapters/commands/minikv/steps.ts'
+import { plainText } from '../../../chapters/commands/terminal/plain-text.ts'
+import { edit, readerAt, startedAt, withPages } from '../core-reader.ts'
+
+/** Code, a link, emphasis, a tag, a table, a container or a block quote. */
+const MARKUP = /`|\]\(|\*\w|<\/?(?:details|summary|a|span)\b|^[|>]|:::/m
+
+const hint = (root: string) => stripVTControlCharacters(currentHelp(root, readState(root)).text)
+const hintAt = (root: string, id: string) => stripVTControlCharacters(helpAt(root, readState(root), findStep(id)).text)
+const titles = (text: string) => text.match(/^Hint.* for (?:task \S+ \S+|.*)/gm) ?? []
+const change = (root: string, file: string) => edit(root, file, (text) => `${text}export const n${text.length} = 1\n`)
+
+function failureOf(step: string, task?: { readonly checkpoint: string; readonly file: string }) {
+  const failure = { text: 'wrong', ...(task && { task }) }
+  const check: CheckReport = { step: findStep(step).stepId, checkpoint: step, name: 'works', state: 'failed', failure }
+  return { step, passed: false, checks: [check] }
+}
+
+function blame(root: string, step: string, checkpoint: string, file: string): void {
+  record(root, failureOf(step, { checkpoint, file }), fingerprintOfMine(root))
+}
+
+function writingEverythingAt(id: string): string {
+  const root = withPages(startedAt(id))
+  change(root, 'main.ts')
+  return root
+}
+
+describe('a reader who writes the core', () => {
+  test('can print the hint of every task, in 80 columns and without markup', async () => {
+    const root = withPages(await readerAt('1b.1'))
+    const state = readState(root)
+    for (const task of TASKS) {
+      const { hints, text } = helpAt(root, state, findStep(task.checkpoint))
+      const name = `${task.checkpoint} ${task.file}`
+      expect(hints.find((each) => each.task === task)?.text.length, name).toBeGreaterThan(100)
+      expect(stripVTControlCharacters(text), name).not.toMatch(MARKUP)
+      expect(stripVTControlCharacters(text), name).not.toMatch(/^(?!.*npm start).{81}/m)
+    }
+  })
+
+  test('gets the first unwritten task, and then compare and solve', async () => {
+    const root = withPages(await readerAt('5b.4'))
+    expect(hint(root)).toMatch(
+      /^Hint for task 5b\.4, follower\.ts \(acceptAppend\)\nIf append\.previousIndex is [\s\S]*\n\n.*minikv compare\n.*minikv solve follower\.ts$/,
+    )
+    change(root, 'follower.ts')
+    expect(titles(hint(root))).toEqual(['Hint for task 5b.4, indexes.ts'])
+  })
+
+  test('gets a task that still has a stub, although its file was edited', async () => {
+    const root = withPages(await readerAt('2b'))
+    change(root, 'durable.ts')
+    expect(titles(hint(root))).toEqual(['Hint for task 2b, durable.ts'])
+  })
+
+  test('gets the earlier task that a result blames, until the code changes', async () => {
+    const root = withPages(await readerAt('5b.4'))
+    blame(root, '5b.4', '5a.6', 'election.ts')
+    expect(hint(root)).toMatch(/^Hint for task 5a\.6, election\.ts [\s\S]*solve election\.ts$/)
+    change(root, 'election.ts')
+    expect(titles(hint(root))).toEqual(['Hint for task 5b.4, follower.ts'])
+    blame(root, '5a.5', '5a.5', 'election.ts')
+    expect(titles(hint(root)), 'a check by name').toEqual(['Hint for task 5a.5, election.ts'])
+  })
+
+  test('keeps a failing task while they edit another file, and gets all tasks if none is known to fail', async () => {
+    const root = withPages(await readerAt('5b.4'))
+    for (const file of ['follower.ts', 'indexes.ts']) change(root, file)
+    expect(titles(hint(root))).toHaveLength(2)
+    expect(hint(root)).toMatch(/minikv solve$/)
+    blame(root, '5b.4', '5b.4', 'indexes.ts')
+    change(root, 'follower.ts')
+    expect(titles(hint(root))).toEqual(['Hint for task 5b.4, indexes.ts'])
+  })
+
+  test("gets no later checkpoint's hint for their own step, and no solve for a task ahead", async () => {
+    const root = withPages(await readerAt('5b.5'))
+    expect(titles(hintAt(root, '5b'))).toEqual(['Hint for task 5b.5, follower.ts'])
+    expect(hintAt(root, '5c')).toMatch(/^Hint for task 5c, turn\.ts [\s\S]*minikv compare 5c$/)
+  })
+
+  test('gets the folds that the page shows to them, and no others', async () => {
+    const root = withPages(await readerAt('5b.8'))
+    expect(titles(hint(root))).toEqual([
+      'Hint for task 5b.8, commit.ts',
+      "Hint for checkpoint 5b.8: a check fails that isn't about old entries",
+    ])
+    expect(titles(hintAt(root, '5a.7'))).toEqual(['Hint for task 5a.7, election.ts'])
+  })
+
+  test('is sent to the page at a checkpoint without a task', async () => {
+    const root = withPages(await readerAt('5d'))
+    expect(hint(root)).toMatch(/^Step 5d has no hint\.\nRead \S+\/05-raft\/minikv-restarts#step-5d\n[\s\S]*compare$/)
+  })
+
+  test('gets the hint from a page with CRLF line endings', async () => {
+    const root = await readerAt('4b')
+    const page = 'docs/04-actors/minikv.md'
+    cpSync(join(book, page), join(root, page))
+    writeFileSync(join(root, page), readText(join(book, page)).replaceAll('\n', '\r\n'))
+    expect(hint(root)).toContain('\nWrite a helper that returns a new promise')
+  })
+
+  test('sees a hint again below a failure of its task, or of no task at its checkpoint', async () => {
+    const root = withPages(await readerAt('5b.4'))
+    const { hints } = currentHelp(root, readState(root))
+    const reports = [
+      failureOf('5b.4', { checkpoint: '5b.4', file: 'follower.ts' }),
+      failureOf('5b.4'),
+      failureOf('5b.4', { checkpoint: '5b.4', file: 'indexes.ts' }),
+      failureOf('5b.5', { checkpoint: '5b.5', file: 'follower.ts' }),
+      failureOf('5b.5'),
+      { step: '5b.4', passed: true, checks: [] },
+    ]
+    expect(reports.map((report) => hintsBelow(report, hints).length)).toEqual([1, 1, 0, 0, 0, 0])
+  })
+})
+
+describe('a reader who writes everything', () => {
+  test("gets their checkpoint's folds, and no advice to solve", () => {
+    expect(hint(writingEverythingAt('6b'))).toMatch(
+      /^Hint 1 for step 6b: the loop\n[\s\S]*\nHint 2 for step 6b: which error\?\n[\s\S]*minikv compare$/,
+    )
+  })
+
+  test("can print each of the pages' folds at one checkpoint, without markup", () => {
+    const root = writingEverythingAt('1a')
+    const texts = CHECKPOINTS.map(({ id }) => hintAt(root, id))
+    const pages = readdirSync(join(book, 'docs'), { recursive: true, encoding: 'utf8' })
+    const markdown = pages
+      .filter((page) => /minikv.*\.md$/.test(page))
+      .map((page) => readText(join(book, 'docs', page)))
+    expect(texts.flatMap(titles)).toHaveLength(markdown.join('\n').match(/^:+ details Hint/gm)?.length ?? 0)
+    for (const text of texts) expect(text).not.toMatch(MARKUP)
+    expect(titles(hintAt(root, '1a'))).toEqual(['Hint for checkpoint 1a.1: why not readline?'])
+    expect(titles(hintAt(root, '1a.2'))).toEqual(['Hint for checkpoint 1a.2: if voilà loses its last letter'])
+  })
+})
+
+test.for([
+  ['Call [`send`](./a.md#b) *before* **that**.', 'Call send before that.'],
+  ['Use `a * b * c`, or `[x](y)`, for 2 * 3 * 4.', 'Use a * b * c, or [x](y), for 2 * 3 * 4.'],
+  ['| state | result |\n|---|---|\n| `open` | throws |', '– state: open\n  result: throws'],
+  ['Try:\n```ts\nlog(`*a*`)\n```', 'Try:\n```ts\nlog(`*a*`)\n```'],
+] as const)('%j is printed as %j', ([markdown, text]) => {
+  expect(stripVTControlCharacters(plainText(markdown))).toBe(text)
+})
