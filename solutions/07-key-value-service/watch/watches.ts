@@ -97,7 +97,7 @@ export class Watches implements Feeds<never> {
     if (isAnew) {
       // A lower revision means that an older backup was restored. The store will now reuse revisions that watchers have
       // already received, but for different changes.
-      if (revision < this.#history.revision) this.#endAll('compacted')
+      if (revision < this.#history.revision) this.endAll('compacted')
       this.#resetHistory(revision)
     } else {
       if (revision !== this.#history.revision + 1) this.#resetHistory(revision - 1)
@@ -131,7 +131,12 @@ export class Watches implements Feeds<never> {
   stop(): void {
     this.#cancelRound?.()
     this.#cancelProgress?.()
-    this.#endAll('stopping')
+    this.endAll('stopping')
+  }
+
+  /** Ends the watches that are open now. */
+  endAll(reason: WatchEnd): void {
+    for (const watch of this.#subscriptions) this.#end(watch, reason)
   }
 
   #historyFrom(revision: Revision): History {
@@ -175,17 +180,13 @@ export class Watches implements Feeds<never> {
     watch.watcher.end(reason)
   }
 
-  #endAll(reason: WatchEnd): void {
-    for (const watch of this.#subscriptions) this.#end(watch, reason)
-  }
-
   /**
    * Schedules progress batches. If the node has no leader at two consecutive checks, ends all watches, so that the
    * watchers move to other nodes.
    */
   #reportProgress(): void {
     const hasLeader = this.#options.hasLeader()
-    if (!hasLeader && !this.#hadLeader) this.#endAll('cut off')
+    if (!hasLeader && !this.#hadLeader) this.endAll('cut off')
     this.#hadLeader = hasLeader
     for (const watch of this.#subscriptions) watch.owesProgress = true
     this.#scheduleRound()

@@ -6,17 +6,20 @@
  * The client uses only the etcd cluster that responded first. It treats a server of any other cluster as unreachable,
  * and also a server whose member ID it knows from another address (see `MemberIds`). Requests begin with the first
  * address, so clients with the same list choose the same one of two such servers.
+ *
+ * With a `RevisionGuard`, no request follows a lost connection or a failover until etcd's revision has been compared.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClientDuplexStream } from '@grpc/grpc-js'
 import { UsageError } from '#key-value-service/address'
 import type { LogEvent } from '#key-value-service/log-record'
 import type { Address } from '#networking/transport'
-import { clusterIdOf, EtcdConnection } from '#production/etcd/connection.node'
+import { clusterIdOf, EtcdConnection, revisionOf } from '#production/etcd/connection.node'
 import { EtcdFailure, UNAVAILABLE } from '#production/etcd/failure'
 import { MemberIds } from '#production/etcd/member-ids'
 import type { WatchRequest, WatchResponse } from '#production/etcd/messages'
-import { authenticate, type Method, status } from '#production/etcd/methods.node'
+import { authenticate, type Method, range, status } from '#production/etcd/methods.node'
+import type { RevisionGuard } from '#production/etcd/revision-guard'
 import type { EtcdTls } from '#production/etcd/tls.node'
 import { type Authentication, type Login, TokenCache } from '#production/etcd/token-cache'
 
@@ -43,8 +46,18 @@ const PAUSE_MS = 50
  */
 const LOGINS_MAX = 3
 
+const NONE = new Uint8Array(0)
+
+/** One connection to a server whose IDs are accepted. */
+interface Link {
+  readonly server: EtcdConnection
+  /** Is aborted when the connection is lost. */
+  readonly signal: AbortSignal
+}
+
 export class EtcdClient {
   readonly #servers: readonly EtcdConnection[]
+  readonly #guard: RevisionGuard | undefined
   readonly #tokens: TokenCache
   readonly #memberIds = new MemberIds()
   readonly #log: LogEvent
@@ -55,7 +68,11 @@ export class EtcdClient {
   #isClosed = false
   #clusterId: bigint | undefined
 
-  constructor({ addresses, encryption, login = () => undefined, log = () => {} }: EtcdClientOptions) {
+  constructor(
+    { addresses, encryption, login = () => undefined, log = () => {} }: EtcdClientOptions,
+    guard?: RevisionGuard,
+  ) {
+    this.#guard = guard
     this.#servers = addresses.map((address) => new EtcdConnection(address, encryption))
     this.#tokens = new TokenCache(login, Date.now)
     this.#log = log
@@ -83,6 +100,7 @@ export class EtcdClient {
     const dueMs = Date.now() + REQUEST_TIMEOUT_MS
     const causes = this.#servers.map(() => '')
     for (let tried = 1; ; tried++) {
+      this.#guard?.throwIfLost()
       const index = this.#first
       try {
         return await this.#askServer(this.#server(index), method, request, dueMs)
@@ -104,8 +122,11 @@ export class EtcdClient {
       const server = this.#server(this.#first)
       try {
         const dueMs = Date.now() + REQUEST_TIMEOUT_MS
-        await this.#connect(server, dueMs)
-        return server.watch(request, (await this.#authenticate(server, dueMs)).token)
+        const link = await this.#connect(server, dueMs)
+        await this.#compareRevision(link, dueMs)
+        const { token } = await this.#authenticate(server, dueMs)
+        this.#requireUsable(link)
+        return server.watch(request, token)
       } catch (error) {
         this.rotateEndpoint()
         if (tried >= this.#servers.length) throw error
@@ -121,7 +142,7 @@ export class EtcdClient {
     const dueMs = Date.now() + REQUEST_TIMEOUT_MS
     const results = await Promise.allSettled(
       this.#servers.map(async (server) => {
-        const { version } = await this.#askServer(server, status, {}, dueMs)
+        const { version } = await this.#send(await this.#connect(server, dueMs), status, {}, dueMs)
         return [server.address, version] as const
       }),
     )
@@ -136,6 +157,7 @@ export class EtcdClient {
   /** Moves on to the next server in the list, so that later requests try that server first. */
   rotateEndpoint(): void {
     this.#first = (this.#first + 1) % this.#servers.length
+    this.#guard?.forgetComparisons()
   }
 
   close(): void {
@@ -150,8 +172,8 @@ export class EtcdClient {
   }
 
   /**
-   * Sends a request to one server. etcd checks credentials before it applies a request, so even a write can safely be
-   * sent again after its token was rejected.
+   * Sends a request to one server, and rejects a response whose revision has gone back, as behind a gRPC proxy that
+   * hides a lost connection. That proves no loss, but the failover that follows makes the guard compare the revision.
    */
   async #askServer<Request, Response>(
     server: EtcdConnection,
@@ -159,9 +181,45 @@ export class EtcdClient {
     request: Request,
     dueMs: number,
   ): Promise<Response> {
+    const link = await this.#connect(server, dueMs)
+    // A server reports its status from its own state, which may lag.
+    if (this.#guard === undefined || method.path === status.path) return this.#send(link, method, request, dueMs)
+    await this.#compareRevision(link, dueMs)
+    const { reached } = this.#guard
+    const response = await this.#send(link, method, request, dueMs)
+    const revision = revisionOf(response)
+    this.#guard.note(revision)
+    if (revision >= reached) return response
+    const cause = `etcd at ${server.address} responded at revision ${revision}, but etcd had reached ${reached}`
+    throw new EtcdFailure(UNAVAILABLE, cause, !method.isIdempotent)
+  }
+
+  /** Resolves when the guard admits this connection. Otherwise rejects with an `EtcdFailure`. */
+  async #compareRevision(link: Link, dueMs: number): Promise<void> {
+    const guard = this.#guard
+    await guard?.admit(link.signal, async () => {
+      const request = { key: guard.key, rangeEnd: NONE, limit: 1, revision: 0, keysOnly: true, countOnly: false }
+      const response = await this.#send(link, range, request, dueMs).catch(({ code, message }: EtcdFailure) => {
+        throw new EtcdFailure(code, message, false) // the caller's own request was never sent
+      })
+      return revisionOf(response)
+    })
+  }
+
+  /**
+   * Sends a request over one connection. etcd checks credentials before it applies a request, so even a write can
+   * safely be sent again after its token was rejected.
+   */
+  async #send<Request, Response>(
+    link: Link,
+    method: Method<Request, Response>,
+    request: Request,
+    dueMs: number,
+  ): Promise<Response> {
+    const { server } = link
     for (let logins = 0; ; logins++) {
-      await this.#connect(server, dueMs)
       const used = await this.#authenticate(server, dueMs)
+      this.#requireUsable(link)
       const deadline = method.isIdempotent ? Math.min(dueMs, Date.now() + ATTEMPT_TIMEOUT_MS) : dueMs
       try {
         const response = await server.call(method, request, used.token, deadline)
@@ -174,13 +232,20 @@ export class EtcdClient {
     }
   }
 
-  /** Resolves when a request can be sent to this server. Otherwise rejects with an `EtcdFailure`. */
-  async #connect(server: EtcdConnection, dueMs: number): Promise<void> {
-    await server.connect(dueMs)
+  /** Must directly precede a request, or grpc-js could send that request over a new connection that nobody has checked. */
+  #requireUsable({ signal }: Link): void {
+    this.#guard?.throwIfLost()
+    signal.throwIfAborted()
+  }
+
+  /** Resolves when this server is connected, and its IDs are accepted. Otherwise rejects with an `EtcdFailure`. */
+  async #connect(server: EtcdConnection, dueMs: number): Promise<Link> {
+    const signal = await server.connect(dueMs)
     if (server.clusterId === undefined || this.#isRefused(server))
       await server.identify(Math.min(dueMs, Date.now() + ATTEMPT_TIMEOUT_MS))
     this.#requireOwnCluster(server, server.clusterId, false)
     this.#requireOwnMemberId(server)
+    return { server, signal }
   }
 
   /** Whether the server's latest response rules it out. */

@@ -3,6 +3,7 @@
  * cause.
  */
 import { Client, type ClientDuplexStream, connectivityState, credentials, Metadata } from '@grpc/grpc-js'
+import type { Revision } from '#key-value-service/operation'
 import { type Address, formatAddress } from '#networking/transport'
 import { EtcdFailure, failureWith, UNAVAILABLE } from '#production/etcd/failure'
 import type { WatchRequest, WatchResponse } from '#production/etcd/messages'
@@ -38,6 +39,8 @@ export class EtcdConnection {
   #isClosed = false
   /** The header of the latest response on the current connection. */
   #header: WatchResponse['header']
+  /** Is aborted when the current connection is lost. */
+  #current = AbortSignal.abort()
 
   constructor(address: Address, tls: EtcdTls | undefined) {
     this.address = formatAddress(address)
@@ -60,9 +63,14 @@ export class EtcdConnection {
     return this.#client.getChannel().getConnectivityState(false) === connectivityState.TRANSIENT_FAILURE
   }
 
-  /** Resolves when a request can be sent. Otherwise rejects with an `EtcdFailure`, and nothing was sent. */
-  async connect(dueMs: number): Promise<void> {
-    if (this.#client.getChannel().getConnectivityState(true) === connectivityState.READY) return
+  /**
+   * Resolves when a request can be sent. Otherwise rejects with an `EtcdFailure`, and nothing was sent.
+   *
+   * grpc-js reconnects by itself, perhaps to another server. The result is a signal that stands for the current
+   * connection, and is aborted with an `EtcdFailure` when that connection is lost.
+   */
+  async connect(dueMs: number): Promise<AbortSignal> {
+    if (this.#client.getChannel().getConnectivityState(true) === connectivityState.READY) return this.#signal()
     this.#header = undefined // another server may have this address now
     const deadline = Math.min(dueMs, Date.now() + CONNECT_TIMEOUT_MS)
     const error = await new Promise((resolve) => {
@@ -74,7 +82,7 @@ export class EtcdConnection {
       this.#connecting.add(end)
       this.#client.waitForReady(deadline, end)
     })
-    if (error === undefined) return
+    if (error === undefined) return this.#signal()
     throw new EtcdFailure(UNAVAILABLE, `cannot connect to etcd at ${this.address}: ${await this.#cause()}`, false)
   }
 
@@ -126,6 +134,16 @@ export class EtcdConnection {
     for (const end of this.#connecting) end(new Error(CLOSED))
   }
 
+  #signal(): AbortSignal {
+    if (!this.#current.aborted) return this.#current
+    const controller = new AbortController()
+    this.#client.getChannel().watchConnectivityState(connectivityState.READY, Infinity, () => {
+      controller.abort(new EtcdFailure(UNAVAILABLE, `the connection to etcd at ${this.address} was lost`, false))
+    })
+    this.#current = controller.signal
+    return this.#current
+  }
+
   /**
    * Returns why the connection failed. grpc-js reveals the reason only in the status of a failed call, so this method
    * makes a harmless call to get that status.
@@ -147,6 +165,11 @@ export class EtcdConnection {
 /** Returns the ID of the etcd cluster that sent a response. */
 export function clusterIdOf(response: unknown): bigint | undefined {
   return headerOf(response)?.clusterId || undefined
+}
+
+/** Returns the revision of the server that sent a response. */
+export function revisionOf(response: unknown): Revision {
+  return headerOf(response)?.revision ?? 0
 }
 
 function headerOf(response: unknown): WatchResponse['header'] {

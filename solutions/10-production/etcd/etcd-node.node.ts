@@ -3,6 +3,7 @@
 import { randomInt } from 'node:crypto'
 import { damagedSetting, findDamage } from '#key-value-service/config/damaged-value'
 import type { HttpResponse } from '#key-value-service/http/message'
+import { problem } from '#key-value-service/http/problem'
 import type { LogEvent } from '#key-value-service/log-record'
 import type { Backend } from '#key-value-service/node/extension'
 import { completed, failureOf } from '#key-value-service/node/readiness'
@@ -16,6 +17,7 @@ import { EtcdClient, type EtcdClientOptions } from '#production/etcd/client.node
 import { EtcdGrpcStore } from '#production/etcd/grpc-store.node'
 import { prefixEnd } from '#production/etcd/key-layout'
 import { range, status } from '#production/etcd/methods.node'
+import { RevisionGuard } from '#production/etcd/revision-guard'
 import { RevisionOffset } from '#production/etcd/revision-offset'
 import { EtcdService } from '#production/etcd/service'
 import { versionWarning } from '#production/etcd/versions'
@@ -40,6 +42,7 @@ const PROBE_KEY = fromBinaryString('quorum:ready')
 export class EtcdNode {
   readonly #options: EtcdNodeOptions
   readonly #client: EtcdClient
+  readonly #guard: RevisionGuard
   readonly #numbering = new RevisionOffset()
   readonly #etcd: EtcdGrpcStore
   readonly #prefix: Uint8Array
@@ -48,14 +51,16 @@ export class EtcdNode {
 
   constructor(options: EtcdNodeOptions) {
     this.#options = options
-    this.#client = new EtcdClient(options)
     this.#prefix = fromBinaryString(`${options.cluster}/`)
+    this.#guard = new RevisionGuard(this.#prefix)
+    this.#client = new EtcdClient(options, this.#guard)
     this.#etcd = new EtcdGrpcStore(this.#client, this.#prefix, this.#numbering, Date.now)
   }
 
   /** Resolves when the node can serve clients. Rejects with an `EtcdFailure` if no etcd server is reachable. */
   async open(): Promise<Backend> {
     const { id, members, clock, log: tell } = this.#options
+    const guard = this.#guard
     const changes = new EtcdWatcher(this.#client, this.#prefix, this.#numbering, {
       onChanges: (changed) => watches.record(changed),
       onConnected: () => {
@@ -63,11 +68,7 @@ export class EtcdNode {
         void this.#warnOfOldVersions()
       },
       onDisconnected: (cause) => tell(`${id} cannot use etcd: ${cause}`, { level: 'warn' }),
-      onWritesLost: (reached, present) => {
-        const loss = `${id} found that etcd has lost writes: its revision went back from ${reached} to ${present}`
-        const remedy = "Stop the nodes, and recover etcd's data or restore a backup (docs/handbook/etcd.md#lost-writes)"
-        tell(`${loss}. ${remedy}`, { level: 'warn' })
-      },
+      onRevision: (revision) => guard.note(revision),
     })
     const beginning = this.#client
       .requireOneCluster()
@@ -79,19 +80,29 @@ export class EtcdNode {
     })
     void this.#warnOfOldVersions()
     const watches = new Watches({ clock, revision, hasLeader: () => changes.status.leader !== undefined })
+    // The node doesn't exit, because a supervisor would restart it, and the new process would know of no loss.
+    void guard.lost.then((loss) => {
+      changes.stop()
+      watches.endAll('compacted') // their positions belong to a history that etcd no longer has
+      tell(`${id} has stopped serving, because ${loss}`, { level: 'error' })
+    })
     const service = new EtcdService({
       ...{ id, members, clock, etcd: this.#etcd, numbering: this.#numbering },
       random: new Random(randomInt(2 ** 32)),
       wallClockMs: Date.now,
-      followed: () => changes.status,
+      followed: () => ({ ...changes.status, notServing: guard.loss }),
     })
     return {
       service,
-      feeds: watches,
+      feeds: {
+        find: () => (guard.loss === undefined ? watches : problem('not-done', guard.loss)),
+        stop: () => watches.stop(),
+      },
       storeId: this.#client.clusterId,
       authenticationRecord: authenticationKey(this.#client, this.#options.cluster),
       start: async () => {},
       probe: async () => {
+        if (guard.loss !== undefined) return [{ reason: guard.loss }]
         if (changes.status.leader === undefined) return [{ reason: 'this server is not connected to etcd' }]
         // The read needs a key, because etcd serves an empty transaction without asking its leader.
         const read = completed((settle) => service.read({ kind: 'exists', keys: [PROBE_KEY] }, settle))

@@ -12,7 +12,8 @@ const INVALID_ARGUMENT = 3
 const DEADLINE_EXCEEDED = 4
 const NOT_FOUND = 5
 const PERMISSION_DENIED = 7
-const FAILED_PRECONDITION = 9
+/** The request was rejected, and another server would reject it too. */
+export const FAILED_PRECONDITION = 9
 const OUT_OF_RANGE = 11
 const UNIMPLEMENTED = 12
 const INTERNAL = 13

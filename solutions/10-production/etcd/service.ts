@@ -14,7 +14,7 @@ export interface EtcdServiceOptions extends GatewayOptions {
   readonly members: readonly ServerId[]
   readonly numbering: RevisionOffset
   /** Returns the latest known status of etcd. */
-  followed(): Pick<Status, 'leader' | 'term' | 'commitIndex' | 'appliedIndex'>
+  followed(): Pick<Status, 'leader' | 'term' | 'commitIndex' | 'appliedIndex' | 'notServing'>
 }
 
 /**

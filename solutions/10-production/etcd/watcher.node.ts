@@ -1,7 +1,7 @@
 /**
  * Watches etcd and reports every change to the listener in revision order, regardless of which client made the change.
- * After a lost connection, the watch resumes where it stopped. If etcd has compacted the missed changes, or if etcd's
- * state was replaced, the listener is told to resynchronize.
+ * After a lost connection, the watch resumes where it stopped. If etcd has compacted the missed changes, or if a
+ * backup was restored, the listener is told to resynchronize.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Revision } from '#key-value-service/operation'
@@ -42,8 +42,8 @@ export interface Listener {
   onConnected(): void
   /** Called when etcd becomes unusable, and called again if the cause changes. */
   onDisconnected(cause: string): void
-  /** etcd's revision is lower than one that it had already reached. Both are in etcd's numbering. */
-  onWritesLost(reached: Revision, present: Revision): void
+  /** The watch has shown that etcd has reached this revision, in etcd's numbering. */
+  onRevision(revision: Revision): void
 }
 
 export class EtcdWatcher {
@@ -68,7 +68,7 @@ export class EtcdWatcher {
 
   /** The node's status, with revisions in etcd's numbering. `leader` is absent while etcd is unreachable. */
   get status(): Pick<Status, 'leader' | 'term' | 'commitIndex' | 'appliedIndex'> {
-    const leader = this.#isConnected ? 'etcd' : undefined
+    const leader = this.#isConnected && !this.#stopping.signal.aborted ? 'etcd' : undefined
     return { leader, term: this.#term, commitIndex: this.#revision, appliedIndex: this.#revision }
   }
 
@@ -88,11 +88,7 @@ export class EtcdWatcher {
     const { signal } = this.#stopping
     while (!signal.aborted) {
       try {
-        const present = await this.#readRevision()
-        if (present < this.#revision) {
-          this.#listener.onWritesLost(this.#revision, present)
-          this.#resetTo(present)
-        }
+        await this.#readRevision()
         await this.#follow()
       } catch (error) {
         if (!signal.aborted) this.#noteDisconnected(errorMessage(error))
@@ -144,6 +140,7 @@ export class EtcdWatcher {
       }
       signal.addEventListener('abort', end)
       stream.on('data', (response: WatchResponse) => {
+        this.#listener.onRevision(response.header?.revision ?? 0)
         if (!response.canceled) {
           this.#noteConnected()
           return this.#deliver(response)

@@ -112,6 +112,18 @@ export class EtcdServers implements AsyncDisposable {
     await ended
   }
 
+  /** Suspends a member with SIGSTOP while `work` runs. Its connections stay open. */
+  async whilePaused(name: string, work: () => Promise<void>): Promise<void> {
+    const child = this.#processes.get(name)
+    if (child === undefined) throw new Error(`the member ${name} is not running`)
+    child.kill('SIGSTOP')
+    try {
+      await work()
+    } finally {
+      child.kill('SIGCONT')
+    }
+  }
+
   /** Returns the name of the leader. */
   async leader(): Promise<string> {
     for (const { name, client } of this.#members) {

@@ -46,7 +46,8 @@ test.each([
   async (code, text, kind, ports) => {
     const etcd = new FakeEtcd()
     const node = await etcd.startNode()
-    etcd.onCall = () => portsOf(etcd, 'Write').length === 1 && reject(status[code], text)
+    etcd.onCall = ({ method }) =>
+      method === 'Write' && portsOf(etcd, 'Write').length === 1 && reject(status[code], text)
     expect([await node.update(WRITE), await node.update(WRITE)]).toMatchObject([{ kind }, DONE])
     expect(portsOf(etcd, 'Write')).toEqual(ports)
   },
@@ -111,19 +112,6 @@ test('a running node logs the cause of each outage once, is not ready meanwhile,
   }
   etcd.onCall = () => reject(status.UNAVAILABLE, 'etcdserver: no leader')
   expect(await probe(), 'an open watch is not enough').toHaveLength(1)
-})
-
-test('a node warns once that etcd has lost writes if its revision goes back', async () => {
-  const etcd = new FakeEtcd()
-  const { log, update } = await etcd.startNode()
-  for (const value of 'xyz') await update(set('a', value))
-  for (const revision of [4, 2, 2]) {
-    etcd.setDown(1, 2)
-    etcd.restore(revision)
-    etcd.setDown()
-    await etcd.clock.advance(1_000)
-  }
-  expect(log).toEqual([expect.stringMatching(/etcd has lost writes: its revision went back from 4 to 2\. Stop/)])
 })
 
 test('a node reports that etcd is full only while etcd has that alarm', async () => {

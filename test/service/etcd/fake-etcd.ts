@@ -51,6 +51,8 @@ export class FakeEtcd {
   password: string | undefined
   token = 'first'
   compactedAt = 0
+  /** Returns the revision that a response claims, if that is not the current one. */
+  staleRevision: (call: Call) => number | undefined = () => undefined
   /** How many values the servers have returned. */
   valuesRead = 0
   /** Runs before each request, and may `reject` it. */
@@ -58,6 +60,7 @@ export class FakeEtcd {
   /** The state at each revision, from 1. */
   readonly #states = [new Map<string, KeyValue>()]
   readonly #watches = new Map<EventEmitter, WatchRequest>()
+  readonly #onConnectionLost: (() => void)[] = []
   #down: readonly number[] = []
 
   constructor() {
@@ -69,6 +72,8 @@ export class FakeEtcd {
       })
     replace('getChannel', (port) => ({
       getConnectivityState: () => connectivityState[this.#down.includes(port) ? 'TRANSIENT_FAILURE' : 'READY'],
+      watchConnectivityState: (_state: unknown, _deadline: unknown, onChange: () => void) =>
+        this.#onConnectionLost.push(onChange),
     }))
     replace('waitForReady', (_, deadline: number, done: (error: Error) => void) =>
       this.#at(deadline, () => done(new Error('not ready'))),
@@ -94,9 +99,15 @@ export class FakeEtcd {
     return Object.fromEntries(Array.from(this.#states.at(-1) ?? [], ([key, kv]) => [key, toBinaryString(kv.value)]))
   }
 
-  /** Stops the servers with these ports, starts the others, and breaks all watches. */
+  /** Stops the servers with these ports, starts the others, and breaks all connections. */
   setDown(...ports: number[]): void {
     this.#down = ports
+    for (const notify of this.#onConnectionLost.splice(0)) notify()
+    this.breakWatches()
+  }
+
+  /** Breaks all watches, but not their connections. */
+  breakWatches(): void {
     for (const stream of this.#watches.keys()) stream.emit('error')
   }
 
@@ -181,7 +192,9 @@ export class FakeEtcd {
       this.onCall({ port, method })
       const needsToken = method !== 'Authenticate' && request.success?.length !== 0 // an empty transaction needs none
       if (needsToken && !this.#accepts(metadata)) reject(status.UNAUTHENTICATED, 'etcdserver: invalid auth token')
-      respond(null, { ...this.#handle(method, request, port), header: this.#header(port) })
+      const response = this.#handle(method, request, port)
+      const revision = this.staleRevision({ port, method }) ?? this.revision
+      respond(null, { ...response, header: { ...this.#header(port), revision } })
     } catch (error) {
       if (Object(error).code === status.DEADLINE_EXCEEDED) this.#at(deadline, () => respond(error))
       else respond(error)

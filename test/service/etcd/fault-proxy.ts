@@ -1,4 +1,4 @@
-/** A TCP proxy that can drop responses while it still delivers requests, and can cut connections. */
+/** A TCP proxy that can drop responses while it still delivers requests, and can cut connections, and can switch servers. */
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import type { Address } from '#networking/transport'
@@ -7,20 +7,22 @@ export class FaultProxy implements AsyncDisposable {
   readonly address: Address
   readonly #server: Server
   readonly #sockets: Set<Socket>
+  #target: Address
   #losesAnswers = false
   #isCut = false
 
-  private constructor(server: Server, sockets: Set<Socket>) {
+  private constructor(server: Server, sockets: Set<Socket>, target: Address) {
+    this.#target = target
     this.#server = server
     this.#sockets = sockets
     this.address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port } // a TCP server's address
   }
 
-  static async before({ host, port }: Address): Promise<FaultProxy> {
+  static async before(target: Address): Promise<FaultProxy> {
     const sockets = new Set<Socket>()
     const server = createServer((client) => {
       if (proxy.#isCut) return void client.destroy()
-      const behind = connect(port, host)
+      const behind = connect(proxy.#target.port, proxy.#target.host)
       for (const [from, to] of [
         [client, behind],
         [behind, client],
@@ -38,7 +40,7 @@ export class FaultProxy implements AsyncDisposable {
       })
     }).listen(0, '127.0.0.1')
     await once(server, 'listening')
-    const proxy: FaultProxy = new FaultProxy(server, sockets)
+    const proxy: FaultProxy = new FaultProxy(server, sockets, target)
     return proxy
   }
 
@@ -52,6 +54,12 @@ export class FaultProxy implements AsyncDisposable {
     this.#isCut = isCut
     this.#losesAnswers = false
     for (const socket of this.#sockets) socket.destroy()
+  }
+
+  /** Closes all connections, and passes new ones to another server. */
+  switchTo(target: Address): void {
+    this.#target = target
+    this.sever()
   }
 
   /** Accepts connections again. */

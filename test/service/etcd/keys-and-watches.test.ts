@@ -122,7 +122,6 @@ test.each<[string, (etcd: FakeEtcd) => unknown, string[]]>([
   ['restarts', () => {}, ['a=undefined@3', 'b=2@5']],
   ['compacts only delivered changes', (etcd) => Object.assign(etcd, { compactedAt: 2 }), ['a=undefined@3', 'b=2@5']],
   ['compacts at a delete that the node missed', (etcd) => Object.assign(etcd, { compactedAt: 3 }), ['compacted']],
-  ['returns to an older snapshot', (etcd) => etcd.restore(1), ['compacted']],
 ])('if etcd %s, a watch misses no change without being told', async (_, meanwhile, expected) => {
   const etcd = new FakeEtcd()
   const node = await etcd.startNode()
