@@ -172,6 +172,13 @@ test('nodes on an external store are drawn around it, without links to each othe
   expect(await page.getByRole('button', { name: /link|Make leader/ }).count()).toBe(0)
 })
 
+test('a node that has stopped serving is labelled so', { tags: 'exhaustive' }, async () => {
+  const { page } = await dashboard.open()
+  await fakeNodes(page, ['a', 'b', 'c'], () => ({ role: 'follower', leader: null, notServing: 'etcd has lost writes' }))
+  await page.goto(dashboard.site.address)
+  await page.getByRole('button', { name: 'Node c, not serving' }).waitFor()
+})
+
 test('a link between two nodes can be cut and restored by keyboard', { tags: 'exhaustive' }, async () => {
   const { page } = await dashboard.open()
   await page.goto(dashboard.site.address)

@@ -226,6 +226,7 @@ const cluster = object({
   release: { ...text, description: 'The release name of the node, if one is configured.' },
   dataBytes: { ...natural, description: 'The size of the data on this node, as the storage quota counts it.' },
   startedMs: { ...natural, description: 'When the process was started, by its own clock.' },
+  notServing: { ...text, description: 'Why the node refuses all commands until it is restarted, if it does.' },
   health: {
     ...object({
       faults: list(object({ reason: text, shard: natural }, ['reason'])),

@@ -20,6 +20,7 @@ function clusterView({ service, pid }: RouteContext): object {
     shards,
     transactionMax,
     storage = [],
+    notServing,
   } = service.status
   const quotas = storage.map((each) => each.quotaBytes).filter((bytes) => bytes > 0)
   const quotaBytes = quotas.length === 0 ? undefined : Math.min(...quotas)
@@ -27,7 +28,7 @@ function clusterView({ service, pid }: RouteContext): object {
   const known = { members: asObjects(members), learners: asObjects(learners), retired }
   const dataBytes = service.status.storage?.reduce((sum, { usedBytes }) => sum + usedBytes, 0)
   const sizes = { transactionMax, quotaBytes, dataBytes }
-  return { id, pid, role, leader, term, commitIndex, appliedIndex, ...known, shards, ...sizes }
+  return { id, pid, role, leader, term, commitIndex, appliedIndex, ...known, shards, ...sizes, notServing }
 }
 
 /** A node that doesn't respond within this time is reported as unresponsive. */

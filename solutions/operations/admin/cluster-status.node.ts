@@ -21,6 +21,8 @@ export interface NodeSummary {
   readonly dataBytes: number | null
   /** When the node's certificate or a CA in its chain expires, whichever is first, in the format of ISO 8601. */
   readonly certificateExpiresAt: string | null
+  /** Why the node refuses all commands until it is restarted, if it does. */
+  readonly notServing: string | null
 }
 
 /** The state of a shard as one node sees it, based on the latest reports from that node's peers. */
@@ -86,12 +88,13 @@ function findLeader(statuses: readonly NodeStatus[]): ServerId | null {
 function summarize(status: NodeStatus | null): Omit<NodeSummary, 'id' | 'url'> {
   const known: Partial<NodeStatus> = status ?? {}
   const { id, role = null, term = null, commitIndex = null, appliedIndex = null } = known
-  const { learners = [], version = null, release = null, dataBytes = null, trust } = known
+  const { learners = [], version = null, release = null, dataBytes = null, notServing = null, trust } = known
   const expiresMs = trust && Math.min(trust.untilMs, trust.caUntilMs ?? Infinity)
   return {
     reachable: status !== null,
     role: learners.some((learner) => learner.id === id) ? 'learner' : role,
     ...{ term, commitIndex, appliedIndex, version, release, dataBytes },
     certificateExpiresAt: expiresMs === undefined ? null : new Date(expiresMs).toISOString(),
+    notServing,
   }
 }

@@ -46,7 +46,10 @@ function formatNodes(nodes: readonly NodeSummary[]): readonly string[] {
     const cells = state(index + 1).replace(/^leader/, (role) => pc.green(role))
     return `${pc.bold(name(index + 1))}  ${reachable ? cells.trimEnd() : pc.red('not responding')}`
   })
-  return [pc.dim(`${name(0)}  ${state(0).trimEnd()}`), ...rows]
+  const reasons = nodes.flatMap(({ id, notServing }) =>
+    notServing === null ? [] : pc.red(`${id} is not serving: ${notServing}`),
+  )
+  return [pc.dim(`${name(0)}  ${state(0).trimEnd()}`), ...rows, ...reasons]
 }
 
 function formatShards(shards: readonly ShardSummary[]): readonly string[] {

@@ -57,6 +57,19 @@ test('status shows a dash, or null in JSON, for what a node of an older release 
   expect(await asJson(() => printStatus(client))).toMatchObject([0, { leader: 'a', nodes, shards: null }])
 })
 
+test('status gives the reason why a node has stopped serving', async () => {
+  const { client } = clientOf({ a: { ...FOLLOWER, notServing: 'etcd has lost writes' }, b: FOLLOWER })
+  await printStatus(client)
+  expect(stdout.splice(0).slice(3)).toEqual(['a is not serving: etcd has lost writes'])
+  const nodes = [{ notServing: 'etcd has lost writes' }, { notServing: null }]
+  expect(await asJson(() => printStatus(client))).toMatchObject([0, { nodes }])
+})
+
+test('status gives the reason why a node cannot look up its user', async () => {
+  const { client } = new ScriptedNodes(() => [503, { type: '/problems/not-done', detail: 'etcd has lost writes' }])
+  await expect(printStatus(client)).rejects.toThrow('(etcd has lost writes)')
+})
+
 const expiring = (days: number) => ({ ...LEADER, trust: { untilMs: Date.now() + days * DAY_MS } })
 const using = (...used: readonly number[]) => ({
   ...LEADER,

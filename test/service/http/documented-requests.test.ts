@@ -254,6 +254,11 @@ test("/cluster reports the quota of the node's smallest shard that has one", () 
   expect(bodyOf(clientWith({ storage }), 'GET /cluster')).toMatchObject({ quotaBytes: 20, dataBytes: 3 })
 })
 
+test('/cluster reports why a node has stopped serving', () => {
+  const notServing = 'etcd has lost writes'
+  expect(bodyOf(clientWith({ notServing }), 'GET /cluster')).toMatchObject({ notServing })
+})
+
 test("/cluster/nodes asks every other member with the client's credentials, and has null for a silent one", async () => {
   const { service } = clientWith({ learners: ['d'] })
   const request = async (id: string, { target, authorization }: PeerRequest) =>

@@ -40,6 +40,7 @@ test('status reports every field of a node and a shard, and marks a moving shard
     url: 'http://127.0.0.1:8380',
     reachable: true,
     certificateExpiresAt: '2030-01-01T00:00:00.000Z',
+    notServing: null,
   }
   expect(await kv.json('status')).toEqual([
     0,
