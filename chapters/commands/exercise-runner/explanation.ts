@@ -10,7 +10,7 @@ export interface Explanation {
   readonly expected: string
   /** A diff of long values, or the diagram of a simulated run. */
   readonly figure: string
-  /** An uncaught error during the same check. */
+  /** An uncaught error during the same check, or a declaration that lacks its `export`. */
   readonly also: string
   /** The place of the exception, or of the stub. */
   readonly thrownAt: string

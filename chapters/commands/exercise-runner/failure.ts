@@ -6,10 +6,10 @@ import type { TaskMeta, TestError } from 'vitest'
 import type { Exercise } from '../contents/exercises.ts'
 import { assertionOf, detailsOf } from './assertion.ts'
 import type { Stub } from './check-meta.ts'
-import type { Explanation } from './explanation.ts'
+import { type Explanation, explain } from './explanation.ts'
 import { type FailureParts, isFromFastCheck, partsOf } from './failure-parts.ts'
 import { TIMEOUT_ERROR_NAME } from './messages.ts'
-import { findMissingExport } from './missing-export.ts'
+import { findMissingExports, type MissingExport } from './missing-export.ts'
 import type { CheckResult } from './report.ts'
 
 /** Access to the book's files, on disk or in a browser. */
@@ -45,6 +45,8 @@ const callLengthMax = 60
 
 type Description = Pick<CheckResult, 'explanation' | 'assertion' | 'unwritten'> & { readonly failure: string }
 
+type MissingFromFile = MissingExport & { readonly mine: string }
+
 type Place = Partial<Pick<Explanation, 'thrownAt' | 'checkAt'>>
 
 /** Returns the fields of a result that say why the check failed. */
@@ -71,8 +73,18 @@ export function describeError(book: BookFiles, exercise: Checked, error: TestErr
 function describeThrown(book: BookFiles, exercise: Checked, error: TestError): Description {
   const syntax = syntaxError(plainText(book, error.message))
   if (syntax !== undefined) return { failure: shortened(syntax) }
-  const missing = describeMissingExport(book, exercise, error)
-  if (missing !== undefined) return missing
+  const missing = exercise.modules.flatMap(({ mine, reference }) =>
+    findMissingExports(book.read(mine) ?? '', book.exportsOf(reference), error.message).map((each) => ({
+      ...each,
+      mine,
+    })),
+  )
+  const called = missing.find(({ wasCalled }) => wasCalled)
+  if (called !== undefined) return describeMissingExport(called)
+  return withUnexported(describeCause(book, exercise, error), missing)
+}
+
+function describeCause(book: BookFiles, exercise: Checked, error: TestError): Description {
   const tidy = (text = '') => shortened(plainText(book, text)).trimEnd()
   const parts = partsOf(error)
   const text = tidy(error.message)
@@ -100,17 +112,27 @@ function describeThrown(book: BookFiles, exercise: Checked, error: TestError): D
   return { failure, assertion, explanation: { ...common, ...assertion, input: wholeInput, figure } }
 }
 
-function describeMissingExport(book: BookFiles, { modules }: Checked, error: TestError): Description | undefined {
-  for (const { mine, reference } of modules) {
-    const missing = findMissingExport(book.read(mine) ?? '', book.exportsOf(reference), error.message)
-    if (missing === undefined) continue
-    const { name, line } = missing
-    const remedy = line === undefined ? 'Check its spelling' : 'Its declaration needs a plain "export" in front'
-    const reason = `${mine} must export ${name}. ${remedy}.`
-    const place = line === undefined ? {} : { thrownAt: `${mine}:${line}` }
-    return { failure: reason + formatPlace(place), explanation: { reason, ...place } }
+function describeMissingExport({ mine, name, line }: MissingFromFile): Description {
+  const remedy = line === undefined ? 'Check its spelling' : 'Its declaration needs a plain "export" in front'
+  const reason = `${mine} must export ${name}. ${remedy}.`
+  const place = line === undefined ? {} : { thrownAt: `${mine}:${line}` }
+  return { failure: reason + formatPlace(place), explanation: { reason, ...place } }
+}
+
+/** Mentions declarations without `export` after the failure. They may be its cause, or helpers that no check imports. */
+function withUnexported(description: Description, missing: readonly MissingFromFile[]): Description {
+  if (missing.length === 0) return description
+  const also = missing
+    .map(
+      ({ mine, name, line }) =>
+        `${name} lacks a plain "export" at ${mine}:${line}, so other files get undefined for it`,
+    )
+    .join('\n')
+  return {
+    ...description,
+    failure: `${description.failure}\n\n${also}`,
+    explanation: { ...explain(description), also },
   }
-  return undefined
 }
 
 function shortened(text: string): string {

@@ -13,6 +13,8 @@ export interface MissingExport {
   readonly name: string
   /** The line that declares the name, if the file has one. */
   readonly line?: number
+  /** Whether the error says that this name could not be called. Otherwise, the error may have another cause. */
+  readonly wasCalled: boolean
 }
 
 /** Returns the names of the values that a module's source exports. */
@@ -24,17 +26,19 @@ export function exportsIn(text: string): readonly string[] {
 }
 
 /**
- * Returns the first of the `expected` exports that `text` declares without exporting it, or that it lacks and a check
- * tried to call. A reader may have deleted other exports, which no check needs.
+ * Returns those of the `expected` exports that `text` declares without exporting them, or that it lacks and a check tried
+ * to call. A reader may have deleted other exports, which no check needs.
  */
-export function findMissingExport(text: string, expected: readonly string[], error: string): MissingExport | undefined {
-  if (/^[ \t]*export *\*/m.test(text)) return undefined
+export function findMissingExports(text: string, expected: readonly string[], error: string): readonly MissingExport[] {
+  if (/^[ \t]*export *\*/m.test(text)) return []
   const exported = exportsIn(text)
   const [, called] = /(?<![\w$])([\w$]+)\)? is not a (?:function|constructor)/.exec(error) ?? []
-  for (const name of expected.filter((each) => !exported.includes(each))) {
-    const declaration = text.matchAll(DECLARATION).find(([, , declared]) => declared === name)
-    if (declaration !== undefined) return { name, line: text.slice(0, declaration.index).split('\n').length }
-    if (name === called) return { name }
-  }
-  return undefined
+  return expected
+    .filter((name) => !exported.includes(name))
+    .flatMap((name) => {
+      const wasCalled = name === called
+      const declaration = text.matchAll(DECLARATION).find(([, , declared]) => declared === name)
+      if (declaration === undefined) return wasCalled ? [{ name, wasCalled }] : []
+      return [{ name, wasCalled, line: text.slice(0, declaration.index).split('\n').length }]
+    })
 }
