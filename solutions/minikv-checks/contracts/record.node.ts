@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { crc32 } from 'node:zlib'
 import type * as Records from '#minikv/record'
-import { type Contract, contractsOf, type Demand } from '#minikv-checks/contracts/contract'
+import { type Contract, contractsOf, type Demand, type Mistake } from '#minikv-checks/contracts/contract'
 import { range } from '#minikv-checks/contracts/inputs'
 import { type Probe, show, type Text } from '#minikv-checks/contracts/probe.node'
 import { PROBED_VERSION } from '#minikv-checks/contracts/program.node'
@@ -27,6 +27,16 @@ const FIELDS = [
   { start: 9, name: "the CRC-32 of the header's first nine bytes" },
   { start: HEADER_BYTES, name: 'the payload' },
 ] as const
+
+const IGNORES_OFFSET: Mistake = {
+  fault: 'The input is a slice of a larger buffer, and your code read outside it.',
+  reason:
+    "Node cuts small buffers from a shared pool, and subarray shares its parent's memory, so the server would decode unrelated bytes.",
+}
+const READ_THE_SLICE =
+  'read only the slice, as in new DataView(bytes.buffer, bytes.byteOffset, bytes.length). Your result is right for the same bytes in a buffer of their own'
+
+type Decoded = ReturnType<typeof Records.decodeRecords>
 
 const contract = contractsOf<typeof Records>('record.ts')
 
@@ -81,8 +91,10 @@ class Decoder {
   /** Demands these values, whose records have `length` bytes. */
   expectValues(demand: Demand, input: Text, bytes: Buffer, records: readonly unknown[]): void {
     const { length } = logOf(records)
-    const result = this.#decode(input, bytes)
-    demand(isDeepStrictEqual(result?.records, records) && result?.length === length, () => {
+    const isRight = (result?: Decoded) => isDeepStrictEqual(result?.records, records) && result?.length === length
+    if (isRight(this.#decode(input, bytes))) return
+    if (isRight(this.#decodeCopy(bytes))) demand(false, READ_THE_SLICE, undefined, IGNORES_OFFSET)
+    demand(false, () => {
       const zeros =
         this.#name === 'recoverRecords' && bytes.at(-1) === 0
           ? '. All zeros at the end stand for bytes that were never written, even those within a record'
@@ -106,7 +118,7 @@ class Decoder {
   }
 
   /** An exception is a wrong answer like any other here, so the clause's reason fits it. */
-  #decode(input: Text, bytes: Buffer): ReturnType<typeof Records.decodeRecords> | undefined {
+  #decode(input: Text, bytes: Buffer): Decoded | undefined {
     this.#probe.begin(this.#name, input)
     try {
       const result = this.#module[this.#name](bytes)
@@ -115,6 +127,16 @@ class Decoder {
     } catch (error) {
       this.#probe.noteThrown(error)
       return undefined
+    }
+  }
+
+  /** Decodes a copy that fills its `ArrayBuffer`. A small `Buffer` is usually a slice of Node's pool. */
+  #decodeCopy(bytes: Buffer): Decoded | undefined {
+    if (bytes.length === bytes.buffer.byteLength) return undefined
+    try {
+      return this.#module[this.#name](Buffer.from(new Uint8Array(bytes).buffer))
+    } catch {
+      return undefined // the first attempt's result is reported
     }
   }
 

@@ -137,6 +137,20 @@ describe('when the system clock jumps', { timeout: 120_000 }, () => {
   })
 })
 
+test.for([
+  ['2a.2', 'header.readUInt8(0)', 'new DataView(bytes.buffer).getUint8(offset)'],
+  ['2a.2', 'header.readUInt32BE(9)', 'new DataView(header.buffer).getUint32(9)'],
+  ['2b', 'bytes.subarray(0, end)', 'Buffer.from(bytes.buffer, 0, end)'],
+] as const)('at %s, the report says that the input is a slice if %s becomes %s', async ([step, ...edit]) => {
+  const failure = await checkAlone(step, 'record.ts', planted('record.ts', edit, ours('7e', 'record.ts')))
+  expect(failure?.violation?.summary, failure?.text).toContain('The input is a slice of a larger buffer')
+})
+
+test('a decoder that is wrong on any buffer gets no advice on slices', async () => {
+  const text = planted('record.ts', ['readUInt32BE(9)', 'readUInt32LE(9)'], ours('7e', 'record.ts'))
+  expect((await checkAlone('2a.2', 'record.ts', text))?.text).toMatch(/^Undamaged records were not read back/)
+})
+
 test('a recovery that takes quadratic time is no endless loop', { tags: 'exhaustive' }, async () => {
   const edit: Edit = ['size -= 1;', 'bytes = Buffer.from(bytes.subarray(0, --size));']
   expect(await checkAlone('2b', 'record.ts', planted('record.ts', edit))).toBeUndefined()
