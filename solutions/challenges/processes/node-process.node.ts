@@ -15,7 +15,8 @@ export interface NodeProcessOptions {
 
 const LINE_CHARACTERS_MAX = 16 * 1024 * 1024
 const UNREAD_BYTES_MAX = 64 * 1024 * 1024
-const STDERR_CHARACTERS_MAX = 2_000
+/** Enough for an error's message above a long stack trace. */
+const STDERR_CHARACTERS_MAX = 16_000
 /** After an exit, the last output may still be in the pipes. */
 const LAST_OUTPUT_MS = 100
 const IS_WINDOWS = process.platform === 'win32'

@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import type { Cluster, NodeRuntime } from '#challenges/harness/cluster'
 import { formatBody, formatMs, formatValue } from '#challenges/harness/workload'
 import { formatEnvelope, parseEnvelope } from '#challenges/processes/envelope'
+import { excerptOf } from '#challenges/processes/error-output'
 import { NodeProcess } from '#challenges/processes/node-process.node'
 import type { Host } from '#message-passing/simulation/host'
 import { abridge } from '#message-passing/simulation/replay'
@@ -134,12 +135,8 @@ export class ProcessNodes implements NodeRuntime {
     const { stderr = '', partialLine = '' } = this.#nodes.get(node)?.process ?? {}
     const unfinished =
       partialLine === '' ? '' : `\n  Its output ends without a newline: ${formatValue(partialLine.slice(0, 200))}`
-    const lines = stderr
-      .trimEnd()
-      .split('\n')
-      .slice(-12)
-      .map((line) => `\n    ${line}`)
-    return unfinished + (stderr.trim() === '' ? '' : `\n  The end of its standard error:${lines.join('')}`)
+    const lines = excerptOf(stderr).map((line) => `\n    ${line}`)
+    return unfinished + (lines.length === 0 ? '' : `\n  The end of its standard error:${lines.join('')}`)
   }
 
   /** Kills all processes, and deletes their directories. */

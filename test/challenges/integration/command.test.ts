@@ -172,6 +172,7 @@ describe('as processes', TIMEOUT, () => {
     ['answers wrongly', script(`reply({ type: 'echo_ok', echo: '\\u001b[2J' })`), /and returned "\\u001b\[2J"/],
     ['prints a log line', script(`console.log('got it')`), /printed "got it", which is not JSON/],
     ['exits', script(`console.error('out of seats'); process.exit(3)`), /exited with code 3\n.*\n\s+out of seats/],
+    ['has a mistyped import', "import('./replies.mjs')", /exited with code 1\n.*Cannot find module/s],
     [
       'writes an endless line',
       script(`setInterval(() => process.stdout.write('x'.repeat(1e6)), 1)`),
