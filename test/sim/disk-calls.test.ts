@@ -8,6 +8,8 @@ import { inProcess } from './single-run.ts'
 import { application } from './support.ts'
 
 const DISK = { disk: '/data' }
+/** Node can be built without `Temporal`, and the first releases of Node 26 have no instants in `Stats`. */
+const HAS_INSTANTS = 'Temporal' in globalThis && 'mtimeInstant' in fs.statSync(import.meta.filename)
 
 test("calls in every style have the results and error codes of Linux's disk", async (context) => {
   onlyOnLinux(context, 'has these error codes')
@@ -30,9 +32,14 @@ test("temporary folders, attributes and a handle's other methods have the result
     fs.copyFileSync(source, path)
     const file = await fs.promises.open(path)
     await Promise.all([file.chmod(0o600), file.utimes(1, 2)])
-    const { mode, mtimeMs, mtimeInstant } = await file.stat()
-    seen.push(String(mtimeInstant))
-    seen.push(mode, mtimeMs, (await file.read({ length: 1 })).bytesRead, await fs.promises.readFile(file, 'utf8'))
+    const stats = await file.stat()
+    if (HAS_INSTANTS) seen.push(String(stats.mtimeInstant))
+    seen.push(
+      stats.mode,
+      stats.mtimeMs,
+      (await file.read({ length: 1 })).bytesRead,
+      await fs.promises.readFile(file, 'utf8'),
+    )
     for await (const line of file.readLines({ start: 0 })) seen.push(line)
     await file.close()
     await fs.promises.writeFile(path, ['c', 'd'])
@@ -77,7 +84,7 @@ test('the functions that are not simulated fail with ENOSYS, and permissions are
       async () => fs.symlinkSync('x', '/data/y'),
       async () => fs.cpSync(import.meta.filename, '/data/y'),
       async () => fs.mkdtempDisposableSync('/data/'),
-      async () => Reflect.get(fs, 'mkstempSync')('/data/'),
+      ...('mkstempSync' in fs ? [async () => Object(fs).mkstempSync('/data/')] : []), // Node 26.10 lacks it
       async () => fs.globSync('/data/*'),
       async () => fs.openAsBlob('/data/x'),
       async () => (await fs.promises.open('/data/x')).readableWebStream(),

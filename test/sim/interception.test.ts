@@ -80,9 +80,11 @@ test('a lookup with a callback finds only the hosts of the simulation, in any ca
     const own = [{ address: expect.stringMatching(/^10\./), family: 4 }]
     expect([await lookUp('ADA.'), await lookUp('nowhere.invalid')]).toEqual([own, 'ENOTFOUND'])
     expect(() => createSocket('udp4').bind(0, '127.0.0.1')).toThrow('UDP is not simulated')
+    const socket = Object(createSocket('udp4'))
+    if (!('bindSync' in socket)) return // both methods came with Node 26.4
     // Without its port, Node's own `connectSync` would throw another error.
-    expect(() => Object(createSocket('udp4')).connectSync()).toThrow('UDP is not simulated')
-    expect(() => Object(createSocket('udp4')).bindSync({ address: '127.0.0.1' })).toThrow('UDP is not simulated')
+    expect(() => socket.connectSync()).toThrow('UDP is not simulated')
+    expect(() => socket.bindSync({ address: '127.0.0.1' })).toThrow('UDP is not simulated')
   }))
 
 test('tls.connect calls back, also on a socket that is still connecting, and applies its timeout', () =>
