@@ -128,7 +128,7 @@ test('during a lesson, chapter names the lesson, and status names the checkpoint
   expect(statusOf(root)).toMatch(/\nYou are at step 4b: [\s\S]*connection\.ts[\s\S]*\nTo continue, run npm run minikv$/)
 })
 
-test('a reader who has done only an incident is told how to start at the next stage', async () => {
+test('a reader who has done only an incident gets the command that starts at the next stage', async () => {
   const root = withExercises(startedAt('1a'))
   work(root, '1.7', 'passed')
   expect((await placeOf(root)).at(-1)).toBe('To continue, run npm run minikv start 2a.1')

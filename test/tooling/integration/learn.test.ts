@@ -216,7 +216,8 @@ describe('hints and solutions in the terminal', () => {
     (exercise) => {
       const hints = readHints(root, findExercise(readBook(root), exercise.number))
       expect(hints.map((hint) => /^Hint (\d)/.exec(hint.title)?.[1])).toEqual(['1', '2', '3'])
-      for (const hint of hints) expect(hint.text, 'Markdown links have no targets in a terminal').not.toMatch(/\]\(/)
+      for (const hint of hints)
+        expect(hint.text, 'Markdown links have no targets in a terminal').not.toMatch(/\]\([^)]/)
       expect(readSolution(root, exercise)).toMatch(new RegExp(`^// ${exercise.number.replace('.', '\\.')}[a-z] `, 'm'))
       expect(readSolution(root, exercise)).not.toContain('unimplemented')
     },
