@@ -2,7 +2,6 @@
  * A simulated cluster of the whole service. Each server has a log on a simulated disk, and connections to its peers.
  */
 
-import { INTRODUCED_VERSION, PEER_VERSION_MAX } from '#key-value-service/peers/messages'
 import type { DirectoryId, StorageIdentity } from '#key-value-service/peers/storage-identity'
 import { bootstrapOrJoin } from '#key-value-service/replica/bootstrap'
 import { isDiskFull } from '#key-value-service/replica/full-disk'
@@ -170,9 +169,7 @@ export class SimulatedService {
       onChanges: (changes) => this.onChanges?.(host.name, changes),
       atTurnEnd: (task) => void host.clock.schedule(0, task),
     })
-    // Skip the bootstrap when simulating an old release. Releases in which peers did not introduce themselves had no
-    // bootstrap step either.
-    if ((options.version ?? PEER_VERSION_MAX) >= INTRODUCED_VERSION) await bootstrapOrJoin(options)
+    await bootstrapOrJoin(options)
     const node = new Replica(options)
     await node.start()
     this.#nodes.set(host.name, node)
