@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { NodeConfig } from '#key-value-service/config/node-config'
 import { certificateOf } from '#networking/transport/tls.node'
-import { createAuthority, saveSigned, sign } from '#operations/deployment/certificate-authority.node'
+import { saveSigned } from '#operations/deployment/certificate-authority.node'
 import { CertificateReloader } from '#production/tls/certificate-reloader.node'
-import { checkPeerCertificate, tlsTransports } from '#production/tls/transports.node'
+import { tlsTransports } from '#production/tls/transports.node'
 import { newFolder } from '../deployment/cluster-folders.ts'
 import { CA, issue, LEAF } from '../tls/external-ca.ts'
 import { OWN } from '../tls/rejection.ts'
@@ -37,13 +37,4 @@ test.each([
   const refusal = verifyPeer?.(certificateOf(new X509Certificate(withCaFlag.certificate)), OWN, 'a')
   const warns = log.mock.lastCall?.[1].level === 'warn'
   expect(`${refusal ? 'rejects' : 'accepts'} its peer${warns ? ', and warns' : ''}`).toBe(expected)
-})
-
-test('for the cluster Blue, only a new CA issues names in lower case, and a node accepts both forms', async () => {
-  for (const [name, authority] of Object.entries({ Blue: root, blue: await createAuthority('Blue') })) {
-    const signed = await sign(authority, { cluster: 'Blue', kind: 'node', name: 'a' })
-    const certificate = new X509Certificate(signed.certificate)
-    expect(certificate.subjectAltName).toBe(`URI:spiffe://${name}/node/a`)
-    expect(checkPeerCertificate(certificateOf(certificate), { ...OWN, cluster: 'Blue' }, 'a')).toBeUndefined()
-  }
 })

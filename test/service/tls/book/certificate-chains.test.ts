@@ -2,10 +2,10 @@
 import { X509Certificate } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
 import { certificateOf } from '#networking/transport/tls.node'
-import { type CertificateAndKey, createAuthority, sign } from '#operations/deployment/certificate-authority.node'
+import { type CertificateAndKey, sign } from '#operations/deployment/certificate-authority.node'
 import { nameOf, verifyFiles } from '#production/tls/certificate-files.node'
 import { checkPeerCertificate } from '#production/tls/transports.node'
-import { CA, issue, LEAF } from '../external-ca.ts'
+import { CA, type Issued, issue, LEAF } from '../external-ca.ts'
 import { NODE, OWN, rejectionOf } from '../rejection.ts'
 
 const settingsWith = ({ certificate: cert, key }: CertificateAndKey, by: CertificateAndKey) => ({
@@ -54,11 +54,11 @@ describe('a certificate chain', () => {
 
 describe('the rules of SPIFFE', () => {
   test.each([
-    ['blue', () => createAuthority('Blue')],
-    ['Blue', () => issue('a CA without a SPIFFE ID', CA)],
-  ])('let the cluster Blue use certificates that name %s', async (trustDomain, createCa) => {
-    const [ca, own] = [await createCa(), { ...OWN, cluster: 'Blue' }]
-    const leaf = await sign(ca, { ...NODE, cluster: 'Blue' })
+    ['blue', (ca: Issued) => sign(ca, { ...NODE, cluster: 'Blue' })],
+    ['Blue', (ca: Issued) => issue('a', { uri: 'spiffe://Blue/node/a', by: ca })],
+  ])('let the cluster Blue use certificates that name %s', async (trustDomain, createLeaf) => {
+    const [ca, own] = [await issue('root', CA), { ...OWN, cluster: 'Blue' }]
+    const leaf = await createLeaf(ca)
     const presented = certificateOf(new X509Certificate(leaf.certificate))
     expect(presented.uris).toEqual([`spiffe://${trustDomain}/node/a`])
     expect(await rejectionOf(settingsWith(leaf, ca), own)).toBeUndefined()
