@@ -113,8 +113,7 @@ function shardLeadership(lags: ReadonlyMap<number | undefined, FollowerLag>): Me
 }
 
 /**
- * Fetches another node's timings of a log entry. In a cluster without shards, the request omits the `shard` parameter,
- * so that older releases understand it.
+ * Fetches another node's timings of a log entry. In a cluster without shards, the request omits the `shard` parameter.
  */
 async function fetchEntryTimings(others: PeerClient, id: ServerId, { shard, index }: LogPosition): Promise<Noted> {
   const target = `/slow/entry?${index}${shard === undefined ? '' : `&shard=${shard}`}`

@@ -77,9 +77,9 @@ export function settingsOf(options: SimulateOptions, seedVariable = ''): Setting
 }
 
 /**
- * A test without `sim.process` may rely on the bounds of version 0.2.0: no signals, true clocks, whole writes, no fault longer
- * than eight seconds, and none after the clients. So it gets the other faults only if it asks for them. A reset could always lose
- * a reply.
+ * A test without `sim.process` may rely on the default bounds that `docs/sim.md` documents: no signals, true clocks, whole
+ * writes, no fault longer than eight seconds, and none after the clients. So it gets the other faults only if it asks for
+ * them. A reset can lose a reply in either case.
  */
 export function faultSettingsOf(
   { faults, harsh, faultsMax, faultMsMax, settleMs }: Settings,

@@ -19,8 +19,8 @@ interface Changed {
   readonly revision: Revision
   readonly answer: StepAnswer
   /**
-   * Whether the write created the key. For a write in a session, this is always false, because older clients accept
-   * only 204 as success and would reject 201 (Created).
+   * Whether the write created the key. For a write in a session, this is always false, because the HTTP API
+   * documents 204 for every such write, so a client may accept only that status.
    */
   readonly isNew: boolean
 }

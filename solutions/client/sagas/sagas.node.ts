@@ -71,8 +71,8 @@ export function saga(
   options: AbortOptions = {},
 ): Promise<SagaOutcome> {
   const outcome: Promise<SagaOutcome> = orchestrate(client, id, steps, options).catch((error: unknown) => {
-    // Before release 0.5.0, such a call never settled, so a program may ignore its promise. A function that awaits the
-    // promise gets the error, which the upgrade notes say.
+    // A program that has closed its client may ignore this promise, and must not crash of an unhandled rejection while
+    // it shuts down. A function that awaits the promise still gets the error.
     if (isAbandonedAfterClose(error)) outcome.catch(() => {})
     throw error
   })

@@ -17,7 +17,7 @@ export class NodeProcesses {
     // After a requested stop, as in `restart`, rebuild the program to pick up a new release. A node that was killed
     // reuses the last build, because someone may be in the middle of editing the sources.
     if (this.#stopped.delete(id)) this.#program = renewedProgram(this.#program)
-    process.env.QUORUM_RELEASE = releaseOf(this.#program) // an older release would reject an unknown flag
+    process.env.QUORUM_RELEASE = releaseOf(this.#program) // the node inherits the variable
     return startProcess({
       ...options,
       source: this.#program,

@@ -26,7 +26,7 @@ test('a session command takes effect once, and every retry gets the same respons
   expect(increment('1;serial=1;first-open=1')).toEqual(first)
 })
 
-test('creating a key in a session returns 204, the only success status that older clients know', () => {
+test('creating a key in a session returns 204', () => {
   for (const serial of [1, 2]) {
     const headers = { session: `1;serial=${serial};first-open=1`, ...(serial === 1 && { 'if-none-match': '*' }) }
     expect(client.ask('PUT /keys/a', { headers }).status).toBe(204)
