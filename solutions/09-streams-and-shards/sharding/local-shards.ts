@@ -28,7 +28,7 @@ export interface LocalShards {
   /** Admission control for requests in flight, shared by all replicas. */
   readonly room: AdmissionController
   /** The storage limit that the replicas share, or 0 for no limit. */
-  readonly maxMemoryBytes?: number
+  readonly maxMemoryBytes: number
   /** The running replicas, by shard. */
   readonly all: ReadonlyMap<number, LocalShard>
   /** Returns the replicas that have a directory, by shard. The value is `undefined` for a removed replica. */

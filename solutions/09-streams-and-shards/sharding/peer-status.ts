@@ -24,8 +24,8 @@ export interface ReplicaReport {
   /** Whether the replica redirects its clients to the other replicas. */
   readonly isSentAway: boolean
   readonly keys: number
-  /** The replica's usage and quota. Nodes before 0.2.0 report neither this nor `maxMemoryBytes`. */
-  readonly storage?: StorageStatus | undefined
+  /** The replica's usage and quota. */
+  readonly storage: StorageStatus
 }
 
 /** The status that a node reports. */
@@ -35,7 +35,7 @@ export interface NodeReport {
   readonly clients: Address
   readonly replicas: readonly ReplicaReport[]
   /** The limit that the node divides among its replicas, or 0 for no limit. */
-  readonly maxMemoryBytes?: number | undefined
+  readonly maxMemoryBytes: number
 }
 
 const PATH = '/shards/here'

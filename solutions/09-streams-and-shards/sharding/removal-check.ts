@@ -88,7 +88,7 @@ export function shardsFullWithout(
     Math.floor((reportOf(holder)?.maxMemoryBytes || Infinity) / plan.filter((nodes) => nodes.includes(holder)).length)
   const replicas = cluster.members.flatMap((each) => reportOf(each)?.replicas ?? [])
   return plan.flatMap((nodes, shard) => {
-    const stores = replicas.flatMap((replica) => (replica.shard === shard && replica.storage) || [])
+    const stores = replicas.filter((replica) => replica.shard === shard).map((replica) => replica.storage)
     const usedBytes = Math.max(0, ...stores.map((store) => store.usedBytes))
     const quotaBytes = Math.min(...nodes.map(shareOf))
     const isLowered = stores.some((store) => quotaBytes < (store.quotaBytes || Infinity))

@@ -327,7 +327,7 @@ export class ShardedNode implements HttpService, Shards, ClusterView {
     const storage: StorageStatus[] = []
     for (const [shard, { replica }] of this.#options.local.all) {
       const { status } = replica
-      for (const { usedBytes, quotaBytes } of status.storage ?? []) storage.push({ usedBytes, quotaBytes, shard })
+      for (const { usedBytes, quotaBytes } of status.storage) storage.push({ usedBytes, quotaBytes, shard })
       if (!this.isResponsibleFor(shard)) continue
       keys.count += status.keys?.count ?? 0
       keys.expiring += status.keys?.expiring ?? 0
@@ -356,7 +356,7 @@ export class ShardedNode implements HttpService, Shards, ClusterView {
         underWay,
         isSentAway,
         keys: keys?.count ?? 0,
-        storage: storage?.[0],
+        storage: storage[0],
       }
     })
     return { id, clients, replicas, maxMemoryBytes: this.#options.local.maxMemoryBytes }

@@ -27,7 +27,7 @@ export class ReplicationLag {
   /** Records the reports of one poll. */
   record(atMs: number, reports: readonly Report[]): void {
     const indexes = new Map<number, number>()
-    for (const { shard, commitIndex } of reports.flatMap((report) => logsOf(report) ?? []))
+    for (const { shard, commitIndex } of reports.flatMap(logsOf))
       indexes.set(shard, Math.max(commitIndex, indexes.get(shard) ?? 0))
     const samples = [...this.#recent.filter((sample) => sample.atMs <= atMs), { atMs, indexes }] // the clock may go back
     this.#baseline = samples.findLast((sample) => sample.atMs <= atMs - GRACE_MS) ?? this.#baseline
@@ -38,14 +38,14 @@ export class ReplicationLag {
   of(report: Report): number | undefined {
     const committed = this.#baseline?.indexes
     if (committed === undefined) return undefined
-    return logsOf(report)?.reduce(
+    return logsOf(report).reduce(
       (sum, { shard, appliedIndex }) => sum + Math.max(0, (committed.get(shard) ?? 0) - appliedIndex),
       0,
     )
   }
 }
 
-/** Returns the logs that hold clients' keys, or `undefined` for a sharded node whose release doesn't report them. */
-function logsOf(report: Report): readonly ReplicaStatus[] | undefined {
-  return (report.shards ?? 1) > 1 ? report.replicas : [{ ...report, shard: 0 }]
+/** Returns the logs that hold clients' keys. */
+function logsOf(report: Report): readonly ReplicaStatus[] {
+  return report.replicas ?? [{ ...report, shard: 0 }]
 }

@@ -8,7 +8,7 @@ import type { ServerId } from '#raft/core/messages'
 /** A snapshot of one node's status. */
 export interface Report extends Omit<Status, 'members' | 'leader'>, Measurements {
   readonly pid: number
-  /** A process name that is unique across machines. Older releases omit this field. */
+  /** A process name that is unique across machines. Absent if the node can't determine its start time. */
   readonly process?: string | undefined
   readonly leader: ServerId | null
   /** The latest slow and failed requests of this node's clients. Absent if the node doesn't trace requests. */
@@ -18,10 +18,10 @@ export interface Report extends Omit<Status, 'members' | 'leader'>, Measurements
   readonly isCut: boolean
   /** The nodes whose link to this node has been cut by fault injection. */
   readonly cutFrom: readonly ServerId[]
-  /** Whether the node supports network and disk fault injection. Older releases omit this field. */
-  readonly isPlayground?: boolean
-  /** The nodes to which this node has a peer connection. Older releases omit this field. */
-  readonly connectedTo?: readonly ServerId[]
+  /** Whether the node supports network and disk fault injection. */
+  readonly isPlayground: boolean
+  /** The nodes to which this node has a peer connection. */
+  readonly connectedTo: readonly ServerId[]
 }
 
 /** The faults currently injected into this node. */
@@ -93,7 +93,7 @@ export function reportOf(
   slow: readonly SlowRequest[] | undefined,
   pid: number,
   playground?: InjectedFaults,
-): Report {
+): Omit<Report, 'process' | 'connectedTo'> {
   const faults = { isCut: playground?.network.isCut ?? false, cutFrom: playground?.cutFrom ?? [] }
   const isPlayground = playground !== undefined
   return {

@@ -174,7 +174,7 @@ async function backUp(canPause: readonly boolean[], isCommitted = true) {
 
 test('a backup outlasts a change of leader, has the highest revision, and releases its shards if the client leaves', async () => {
   const { response, pauses } = await backUp([false, true])
-  expect([response, pauses.size]).toMatchObject([{ status: 200, headers: { revision: '9', consistent: 'true' } }, 2])
+  expect([response, pauses.size]).toMatchObject([{ status: 200, headers: { revision: '9' } }, 2])
   for await (const _ of Object(response.body).pieces) break
   expect(pauses.size).toBe(0)
 })

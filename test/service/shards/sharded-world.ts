@@ -100,6 +100,7 @@ export class ShardedWorld {
 
 class SimulatedShards implements LocalShards {
   readonly room = new AdmissionController()
+  readonly maxMemoryBytes = 0
   readonly all = new Map<number, LocalShard>()
   readonly #kept: Map<number, Kept>
   readonly #options: ReplicaOptions

@@ -232,7 +232,6 @@ describe('replication lag', () => {
     const lag = new ReplicationLag()
     for (const atMs of [0, 1_000]) lag.record(atMs, [sharded([0, 10], [1, 500])])
     expect([lag.of(sharded([0, 10])), lag.of(sharded([0, 7], [1, 480]))]).toEqual([0, 23])
-    expect(lag.of({ ...at(1), shards: 2 }), 'an older release reports no replicas').toBeUndefined()
   })
 })
 
