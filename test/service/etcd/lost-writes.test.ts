@@ -57,6 +57,8 @@ test.each<[string, (etcd: FakeEtcd) => void]>([
   ['only its watch, as behind a gRPC proxy', (etcd) => etcd.breakWatches()],
 ])('a write does not overtake the comparison after a node has lost %s', async (_, lose) => {
   const { etcd, node, methods } = await start()
+  etcd.breakWatches()
+  await etcd.clock.advance(1_000) // the node has now used both servers
   etcd.restore(2)
   lose(etcd)
   expect(await node.update(BLIND_WRITE)).toEqual(REFUSAL)
