@@ -65,7 +65,7 @@ test.each([
   expect(adviceOn(book, `/01-a/#${anchor}`)).toBe(`Or read docs/01-a/index.md${line}. npm start serves the book.`)
 })
 
-test('the file of a page opens from the folder in which the command was typed, also if the book is behind a link', () => {
+test('the file of a page opens from the folder in which the command was typed, even if the book is behind a link', () => {
   const book = bookWith('start.md', '# Start')
   const link = join(emptyBook(), 'link')
   symlinkSync(book, link, 'junction')

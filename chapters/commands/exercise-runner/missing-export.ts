@@ -35,7 +35,7 @@ export function findMissingExports(text: string, expected: readonly string[], er
   const [, called] = /(?<![\w$])([\w$]+)\)? is not a (?:function|constructor)/.exec(error) ?? []
   return expected
     .filter((name) => !exported.includes(name))
-    .flatMap((name) => {
+    .flatMap((name): readonly MissingExport[] => {
       const wasCalled = name === called
       const declaration = text.matchAll(DECLARATION).find(([, , declared]) => declared === name)
       if (declaration === undefined) return wasCalled ? [{ name, wasCalled }] : []
