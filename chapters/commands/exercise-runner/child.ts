@@ -13,6 +13,7 @@ import type { Exercise } from '../contents/exercises.ts'
 import type {} from './bounded-runner.ts'
 import type {} from './check-meta.ts' // declares the values that a check can inject
 import { ConsoleOutput } from './console-output.ts'
+import type { BookFiles } from './failure.ts'
 import type {} from './inspector.ts'
 import { markCalls } from './mark-calls.ts'
 import {
@@ -29,6 +30,7 @@ import { describeRun, resultOf } from './outcome.ts'
 import type { CheckReport } from './report.ts'
 import { PageOrder } from './sequencer.ts'
 import { durations, onReadersFiles, viteTransformOptions, withoutModuleCache } from './settings.ts'
+import { loadSubstitutes, resolveRemoved } from './substitutes.ts'
 import { toRawCheckResult, toRawRunResult } from './vitest-result.ts'
 
 const instancesMax = 4
@@ -37,9 +39,11 @@ interface Instance {
   readonly vitest: Vitest
   /** The exercise of the current run. */
   exercise: Exercise
+  /** The book's files, with the reader's texts of the current run. */
+  book: BookFiles
   /** What the reader's code printed in the present run. */
   printed: ConsoleOutput
-  /** Source texts that replace files of the reference, by absolute path. */
+  /** The source texts that the current run has in place of files, by absolute path. */
   readonly substitutes: Map<string, string>
   /** When the current run started, as wall-clock time, which file timestamps also use. */
   begunMs: number
@@ -59,8 +63,9 @@ class Checks {
     const startedMs = performance.now()
     const { exercise, side } = request
     const instance = await this.#instanceFor(request)
-    this.#prepare(instance, exercise, side.of === 'reference' ? side.substitutes : {})
-    const { vitest, printed } = instance
+    this.#prepare(instance, exercise, side.substitutes ?? {})
+    instance.book = onDisk(this.#root, side.of === 'reader' ? side.substitutes : {})
+    const { vitest, printed, book } = instance
     for (const project of vitest.projects) {
       project.provide('seed', request.seed)
       project.provide('inspectPort', request.inspectPort)
@@ -71,7 +76,6 @@ class Checks {
     const specifications = (await vitest.globTestSpecifications()).filter(({ moduleId }) => requested.has(moduleId))
     const { testModules, unhandledErrors } = await vitest.rerunTestSpecifications(specifications)
     const ran = testModules.filter(({ moduleId }) => requested.has(moduleId)) // Vitest also returns earlier runs
-    const book = onDisk(this.#root)
     const run = toRawRunResult(book, { testModules: ran, unhandledErrors })
     const outcome = describeRun(book, exercise, side, run, request.name, request.isPartial)
     return { ...outcome, printed: printed.list(outcome.checks), durationMs: Math.round(performance.now() - startedMs) }
@@ -100,9 +104,7 @@ class Checks {
     const { vitest, substitutes } = instance
     instance.exercise = exercise
     const changed = new Set(substitutes.keys())
-    for (const file of [...exercise.modules.map((module) => module.mine), ...exercise.checks, ...Object.keys(texts)]) {
-      changed.add(pathIn(vitest, file))
-    }
+    for (const file of [...exercise.checks, ...Object.keys(texts)]) changed.add(pathIn(vitest, file))
     for (const file of savedSince(vitest, instance.begunMs)) changed.add(file)
     instance.begunMs = Date.now()
     instance.printed = new ConsoleOutput()
@@ -129,9 +131,10 @@ function pathIn(vitest: Vitest, file: string): string {
 
 async function start(root: string, { exercise, side, inspectPort }: CheckRequest): Promise<Instance> {
   const substitutes = new Map<string, string>()
+  const book = onDisk(root)
   const reporter = {
     onTestCaseResult: (check: TestCase) =>
-      send({ kind: 'result', result: resultOf(onDisk(root), instance.exercise, toRawCheckResult(check)) }),
+      send({ kind: 'result', result: resultOf(instance.book, instance.exercise, toRawCheckResult(check)) }),
     onUserConsoleLog: ({ content, taskId = '' }: { readonly content: string; readonly taskId?: string }) => {
       const task = instance.vitest.state.getReportedEntityById(taskId)
       const check = task?.type === 'test' ? toRawCheckResult(task).name : undefined
@@ -144,21 +147,21 @@ async function start(root: string, { exercise, side, inspectPort }: CheckRequest
       ? await createVitest(
           'test',
           { ...settings, ...withoutConfigFile, includeTaskLocation: true },
-          // A debugger would step into the marks.
           {
             ...onReadersFiles(root, exercise),
-            plugins: inspectPort === undefined ? [markCalls(onDisk(root), exercise)] : [],
+            plugins: [
+              loadSubstitutes(substitutes),
+              resolveRemoved(substitutes, exercise),
+              inspectPort === undefined && markCalls(book, exercise), // a debugger would step into the marks
+            ],
           },
         )
       : await createVitest(
           'test',
           { ...settings, ...withoutConfigFile, ...referenceSettings() },
-          {
-            ...viteTransformOptions,
-            plugins: [{ name: 'substitutes', enforce: 'pre', load: (id) => substitutes.get(id) }],
-          },
+          { ...viteTransformOptions, plugins: [loadSubstitutes(substitutes)] },
         )
-  const instance: Instance = { vitest, exercise, printed: new ConsoleOutput(), substitutes, begunMs: Date.now() }
+  const instance: Instance = { vitest, exercise, book, printed: new ConsoleOutput(), substitutes, begunMs: Date.now() }
   return instance
 }
 

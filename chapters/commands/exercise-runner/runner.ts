@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { AwakeTimer } from '#sim/awake-time.node'
 import type { Exercise } from '../contents/exercises.ts'
 import { isLinked } from '../files/root.ts'
-import { fingerprintsOf, textsByPath } from '../progress/work-files.ts'
+import { fingerprintsIn } from '../progress/work-files.ts'
 import { crashedReport, emptyReport, endedReport, type SeenRun } from './aborted-run.ts'
 import { ConsoleOutput } from './console-output.ts'
 import {
@@ -23,7 +23,7 @@ import {
   type TimeLimits,
   WORK_MS_MAX,
 } from './messages.ts'
-import { findEncodingWarning, findFileError } from './preflight.ts'
+import { findEncodingWarning, findFileError, readExercise } from './preflight.ts'
 import type { CheckReport, CheckResult } from './report.ts'
 
 export type { CheckReport, CheckResult } from './report.ts'
@@ -75,12 +75,13 @@ export class CheckRunner {
 
   /** Runs the checks once, after any run in progress. Never rejects: errors are part of the report. */
   check(exercise: Exercise, options: RunOptions = {}): Promise<CheckReport> {
-    return this.#enqueue({ ...options, exercise, side: { of: 'reader' } })
+    return this.#enqueue(() => this.#checkReader(exercise, options))
   }
 
   /** Runs the checks on the reference, with some of its files replaced in memory. */
   checkReference(exercise: Exercise, substitutes: Substitutes, options: RunOptions = {}): Promise<CheckReport> {
-    return this.#enqueue({ ...options, exercise, side: { of: 'reference', substitutes, limits: this.#limits } })
+    const side = { of: 'reference', substitutes, limits: this.#limits } as const
+    return this.#enqueue(() => this.#run({ ...options, exercise, side }))
   }
 
   /** Kills the child process, which also ends a run in progress. */
@@ -90,25 +91,32 @@ export class CheckRunner {
     this.#kill()
   }
 
-  #enqueue(request: CheckRequest): Promise<CheckReport> {
-    const report = this.#last.then(() => this.#check(request))
+  #enqueue(run: () => Promise<CheckReport>): Promise<CheckReport> {
+    const report = this.#last.then(run)
     this.#last = report
     return report
   }
 
-  async #check(request: CheckRequest): Promise<CheckReport> {
-    const { exercise, side } = request
+  /** Reads each file once, and both fingerprints and runs that text, because the reader may save at any moment. */
+  async #checkReader(exercise: Exercise, options: RunOptions): Promise<CheckReport> {
     const startedMs = performance.now()
-    const fileError = side.of === 'reader' ? findFileError(this.#root, exercise) : undefined
-    const files = side.of === 'reader' ? exercise.modules.map(({ mine }) => mine) : []
-    // Read before the run, because a file may be saved during it.
-    const checked = { ...fingerprintsOf(this.#root, files), texts: textsByPath(this.#root, files) }
+    const files = exercise.modules.map(({ mine }) => mine)
+    const contents = readExercise(this.#root, exercise)
+    const substitutes = Object.fromEntries(
+      [...contents].flatMap(([file, bytes]) => (bytes ? [[file, `${bytes}`]] : [])),
+    )
+    const texts = Object.fromEntries(files.map((file) => [file, substitutes[file] ?? '']))
+    const checked = { ...fingerprintsIn(contents, files), texts }
+    const fileError = findFileError(this.#root, exercise, contents)
     if (fileError !== undefined) return { ...emptyReport(exercise, startedMs), ...checked, problem: fileError }
-    const report = { ...(await new Run(request).on(this.#start(), () => this.#kill())), ...checked }
-    const warning =
-      side.of === 'reader' && report.state !== 'passed' ? findEncodingWarning(this.#root, exercise) : undefined
+    const report = { ...(await this.#run({ ...options, exercise, side: { of: 'reader', substitutes } })), ...checked }
+    const warning = report.state === 'passed' ? undefined : findEncodingWarning(exercise, contents)
     if (warning === undefined) return report
     return { ...report, problem: report.problem === undefined ? warning : `${warning}\n\n${report.problem}` }
+  }
+
+  #run(request: CheckRequest): Promise<CheckReport> {
+    return new Run(request).on(this.#start(), () => this.#kill())
   }
 
   /** Returns the running child process, or starts one. It must not inherit this process's import conditions. */

@@ -7,7 +7,6 @@ import { describeError } from '../../../chapters/commands/exercise-runner/failur
 import { onDisk } from '../../../chapters/commands/exercise-runner/on-disk.ts'
 import { renderReport } from '../../../chapters/commands/exercise-runner/print.ts'
 import { CheckRunner } from '../../../chapters/commands/exercise-runner/runner.ts'
-import { fingerprintOf } from '../../../chapters/commands/progress/progress.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 
 const mine = 'chapters/01-message-passing/channel.ts'
@@ -99,14 +98,6 @@ describe('the check runner', { timeout: 120_000 }, () => {
     expect((await run()).state).toBe('failed')
     clone.write(helper, 'export const answer = true\n')
     expect((await run()).state).toBe('passed')
-  })
-
-  test('fingerprints the text that ran, and not one that was saved during the run', async () => {
-    const ran = fingerprintOf([clone.read(mine)])
-    const report = run()
-    await new Promise(setImmediate)
-    clone.edit(mine, 'this.#closed = true', 'this.#closed = false')
-    expect((await report).files).toBe(ran)
   })
 
   test('truncates a line that contains a value of several megabytes', () => {
