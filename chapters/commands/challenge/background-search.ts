@@ -1,10 +1,7 @@
 /** Runs the levels' searches on a second core, while the command runs their seeds. */
-import { fork } from 'node:child_process'
 import { availableParallelism } from 'node:os'
-import { join } from 'node:path'
 import type { LevelResult } from '#challenges/harness/level'
-import { root } from '../files/root.ts'
-import type { Job } from './thorough.ts'
+import { type Job, type Solution, startWorker } from './thorough.ts'
 
 /** The searches of one command. */
 export interface BackgroundSearch {
@@ -14,11 +11,9 @@ export interface BackgroundSearch {
 }
 
 /** Starts the searches of these levels, one after another. On a single core, it starts none. */
-export function searchInBackground(name: string, path: string, levels: readonly number[]): BackgroundSearch {
+export function searchInBackground(solution: Solution, levels: readonly number[]): BackgroundSearch {
   if (levels.length === 0 || availableParallelism() < 2) return { results: new Map(), stop: () => {} }
-  const worker = fork(join(root, 'chapters/commands/challenge/thorough-worker.ts'), [name, path], {
-    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
-  })
+  const worker = startWorker(solution, 'ignore')
   const ended = new Promise<false>((resolve) =>
     worker.on('error', () => resolve(false)).on('exit', () => resolve(false)),
   )

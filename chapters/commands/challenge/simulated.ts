@@ -9,7 +9,7 @@ import type { NodeProgram } from '#challenges/node'
 import { encodingError } from '#serialization/bytes/source-encoding'
 import { CommandLineError } from '../command-line.ts'
 import { root } from '../files/root.ts'
-import { readText } from '../files/text-file.ts'
+import { withLineFeeds } from '../files/text-file.ts'
 import type { LevelVerdict } from '../progress/level-progress.ts'
 import { recordChallenge } from '../progress/record-challenge.ts'
 import { starterOf } from '../reader-files/starters.ts'
@@ -25,23 +25,36 @@ import {
   type ShownFailure,
   showFailure,
 } from './output.ts'
-import { searchSeeds } from './thorough.ts'
+import { type Solution, searchSeeds } from './thorough.ts'
 
 /** A level that passes prints this many lines of its first run's log. */
 const LOG_LINES_MAX = 5
 
-/** Loads the reader's file for a challenge, or the file at an absolute path. */
-export function loadFile(name: string, path = resolve(root, starterOf(name).mine)): Promise<NodeProgram> {
+/**
+ * Loads the reader's file for a challenge, or the file at an absolute path. It reads only the files that `texts` lacks,
+ * and adds them to it, so a second load gets the same code even after a save.
+ */
+export function loadFile(
+  name: string,
+  path = resolve(root, starterOf(name).mine),
+  texts: Solution['texts'] = {},
+): Promise<NodeProgram> {
   const below = relative(root, path)
-  if (!existsSync(path))
+  if (texts[path] === undefined && !existsSync(path))
     throw new CommandLineError(
       `${path} does not exist${below.startsWith('chapters') ? `; npm run reset ${name} restores the challenge's file` : ''}`,
     )
   return loadSolutionFile(root, below.startsWith('..') || isAbsolute(below) ? path : below, (file) => {
-    const problem = encodingError('it', readFileSync(file))
-    if (problem !== undefined) throw new Error(problem)
-    return readText(file)
+    texts[file] ??= readSource(file)
+    return texts[file]
   })
+}
+
+function readSource(file: string): string {
+  const bytes = readFileSync(file)
+  const problem = encodingError('it', bytes)
+  if (problem !== undefined) throw new Error(problem)
+  return withLineFeeds(bytes.toString())
 }
 
 /** Runs the levels, and explains the first failure. Returns whether all levels passed. */
@@ -57,8 +70,9 @@ export async function testInSimulator(challenge: Challenge, flags: Flags, cwd: s
   if (chosen.length === 0) throw new CommandLineError(noSearchMessage(challenge, only))
   const mine = resolve(root, starterOf(name).mine)
   const path = flags.file === undefined ? mine : resolve(cwd, flags.file)
-  const text = existsSync(mine) ? readText(mine) : ''
-  const program = await loadFile(name, path)
+  const solution: Solution = { name, path, texts: {} }
+  const program = await loadFile(name, path, solution.texts)
+  const text = solution.texts[path] ?? ''
   const subject = {
     challenge,
     program,
@@ -69,7 +83,7 @@ export async function testInSimulator(challenge: Challenge, flags: Flags, cwd: s
   const verdicts: TestedLevel[] = []
   const allPassed = (): boolean => verdicts.every(({ isPassed }) => isPassed)
   const isWhole = (seed ?? seeds ?? search) === undefined
-  const background = searchInBackground(name, path, isWhole ? withSearch(challenge, chosen) : [])
+  const background = searchInBackground(solution, isWhole ? withSearch(challenge, chosen) : [])
   try {
     for (const level of chosen) {
       const passedSearch = background.results.get(level)
@@ -79,7 +93,7 @@ export async function testInSimulator(challenge: Challenge, flags: Flags, cwd: s
   } finally {
     background.stop()
   }
-  const further = thoroughMs === undefined ? undefined : await searchFurther(subject, path, verdicts, thoroughMs)
+  const further = thoroughMs === undefined ? undefined : await searchFurther(subject, solution, verdicts, thoroughMs)
   printLines(endingOf(verdicts, further))
   return allPassed() && further?.isPassed !== false
 }
@@ -111,7 +125,7 @@ type TestedLevel = LevelVerdict & Printed
 /** Runs `--thorough` on the levels that have passed. */
 async function searchFurther(
   subject: Subject,
-  path: string,
+  solution: Solution,
   verdicts: readonly TestedLevel[],
   durationMs: number,
 ): Promise<Printed> {
@@ -125,8 +139,7 @@ async function searchFurther(
   }
   const levels = adversarial.length > 0 ? adversarial : passed
   const { failed, summary } = await searchSeeds(
-    challenge.name,
-    path,
+    solution,
     { levels, searched: withSearch(challenge, levels) },
     durationMs,
   )

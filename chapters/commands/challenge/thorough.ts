@@ -1,6 +1,6 @@
 /** `--thorough` tries new seeds and searches on all cores, until one fails or the time is up. */
 
-import { fork } from 'node:child_process'
+import { type ChildProcess, fork } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
@@ -9,6 +9,24 @@ import { counted } from '#challenges/harness/workload'
 import { awakeNowMs } from '#sim/awake-time.node'
 import { root } from '../files/root.ts'
 import { ProgressLine } from './output.ts'
+
+/** The code that a command has loaded. It is a worker's first message. */
+export interface Solution {
+  /** The challenge's name. */
+  readonly name: string
+  readonly path: string
+  /** The texts of that file and of its imports, by absolute path. */
+  readonly texts: Record<string, string>
+}
+
+/** Starts a process that runs jobs on the solution. Its first reply says that it is ready. */
+export function startWorker(solution: Solution, stderr: 'inherit' | 'ignore'): ChildProcess {
+  const worker = fork(join(root, 'chapters/commands/challenge/thorough-worker.ts'), {
+    stdio: ['ignore', 'ignore', stderr, 'ipc'],
+  })
+  worker.send(solution)
+  return worker
+}
 
 /** One seed or one search, as a worker receives it. The worker replies with the result if it passed, or with false. */
 export type Job = { readonly level: number } & (
@@ -21,8 +39,7 @@ export type Job = { readonly level: number } & (
  * `searched` levels also get searches, which together take as much time as the seeds.
  */
 export async function searchSeeds(
-  name: string,
-  path: string,
+  solution: Solution,
   { levels, searched }: Readonly<Record<'levels' | 'searched', readonly number[]>>,
   durationMs: number,
 ): Promise<{ readonly failed: Job | undefined; readonly summary: string }> {
@@ -44,9 +61,7 @@ export async function searchSeeds(
   }
   const work = (): Promise<void> =>
     new Promise((resolve, reject) => {
-      const worker = fork(join(root, 'chapters/commands/challenge/thorough-worker.ts'), [name, path], {
-        stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-      })
+      const worker = startWorker(solution, 'inherit')
       let job: Job | undefined
       let sentMs = 0
       worker.on('message', (isPassed) => {

@@ -3,10 +3,12 @@ import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { testProcesses } from '#challenges/processes/test.node'
 import { echoWorkload } from '#challenges/workloads/echo'
 import { PROCESS_DEFAULTS, parseArguments, settingsOf } from '../../../chapters/commands/challenge/arguments.ts'
+import { loadFile } from '../../../chapters/commands/challenge/simulated.ts'
+import { searchSeeds } from '../../../chapters/commands/challenge/thorough.ts'
 import { gateRuns } from '../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { program } from '../solutions.ts'
@@ -60,6 +62,21 @@ describe('in the simulator', TIMEOUT, () => {
       code: 0,
       output: expect.stringMatching(/✓ level 1.*✓ level 2.*10 runs on 3 nodes.*crash ×\d/s),
     })
+  })
+
+  test('a worker runs the code that the command has loaded, even if its files are saved afterwards', async () => {
+    const folder = temporaryFolder('challenge')
+    const [path, helper] = [join(folder, 'a.ts'), join(folder, 'reply.ts')]
+    writeFileSync(path, `import { reply } from './reply.ts'\n${program(`node.on('echo', reply)`)}`)
+    writeFileSync(helper, `export const reply = () => ({ echo: 'wrong' })`)
+    const solution = { name: 'echo', path, texts: {} }
+    await loadFile('echo', path, solution.texts)
+    writeFileSync(path, ECHO)
+    writeFileSync(helper, 'export const reply = ({ echo }) => ({ echo })')
+    vi.stubEnv('NODE_OPTIONS', '--import tsx') // a worker inherits the command's loader
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const { failed } = await searchSeeds(solution, { levels: [1], searched: [] }, 1)
+    expect(failed).toMatchObject({ level: 1 })
   })
 
   test('--thorough finds a bug that the usual seeds miss, and a pass shows the log', {
