@@ -8,8 +8,17 @@ import type { MinikvCommand, Outcome } from './minikv-state.ts'
 const STDERR_LENGTH_MAX = 2_000
 
 /** A line of the process's input. Each one cancels the checks in progress, and `cancel` does nothing else. */
-export type CheckerRequest =
-  { readonly command: MinikvCommand; readonly step: string; readonly file: string | undefined } | 'cancel'
+export type CheckerRequest = ({ readonly command: MinikvCommand } & Operands) | 'cancel'
+
+/** What a command works on. */
+export interface Operands {
+  /** A checkpoint's ID, or for `resume` a backup's name. */
+  readonly step: string
+  /** Limits `solve` to one file. */
+  readonly file?: string | undefined
+  /** The fingerprint of the version that `check` is for, if the server checks every save. */
+  readonly files?: string | undefined
+}
 
 /** A line of its output. Each command has one `Outcome`, in order. `results` means that it has saved some. */
 export type CheckerMessage = Outcome | 'results'
@@ -54,9 +63,9 @@ export class Checker {
   }
 
   /** Runs a command in place of any checks that are running. It never rejects. */
-  run(command: MinikvCommand, step: string, file?: string): Promise<Outcome> {
+  run(command: MinikvCommand, operands: Operands): Promise<Outcome> {
     this.start()
-    this.#send({ command, step, file })
+    this.#send({ command, ...operands })
     return new Promise((resolve) => this.#waiting.push(resolve))
   }
 

@@ -72,6 +72,8 @@ export type MinikvCommand = (typeof MINIKV_COMMANDS)[number]
 export interface Outcome {
   readonly isDone: boolean
   readonly text: string
+  /** Whether the checks found another version of the program than the server's, and so recorded no verdict. */
+  readonly hasMissedSave?: boolean
 }
 
 /**

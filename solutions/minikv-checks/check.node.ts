@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path'
 import { Core } from '#minikv-checks/contracts/core.node'
 import { compileProgram } from '#minikv-checks/harness/compile.node'
 import { SEEDS_PER_JOB } from '#minikv-checks/harness/job'
+import { ProgramFiles } from '#minikv-checks/harness/program-files.node'
 import { type CheckOptions, type CheckReport, isCheckOf, type StepReport } from '#minikv-checks/report'
 import { capitalLabelOf, compareIds, isBefore, labelOf, stepOf } from '#minikv-checks/step-order'
 import { checkNameOf, type TaskRelease, tasksUpTo } from '#minikv-checks/tasks/tasks'
@@ -43,7 +44,7 @@ export function checkStep(options: CheckOptions, workers: Workers = new Workers(
 export function checkOnwards(
   options: Pick<
     CheckOptions,
-    'folder' | 'step' | 'isCore' | 'position' | 'release' | 'keepsWorkers' | 'signal' | 'onResult'
+    'folder' | 'snapshot' | 'step' | 'isCore' | 'position' | 'release' | 'keepsWorkers' | 'signal' | 'onResult'
   >,
   onPassed: (report: StepReport) => void,
   workers: Workers = new Workers(),
@@ -122,15 +123,16 @@ export async function withProgram<T>(
   try {
     validate(options)
     const folder = existsSync(options.folder) ? realpathSync(options.folder) : resolve(options.folder)
+    const files = new ProgramFiles(folder, options.snapshot)
     const [main, channel] = await Promise.all([
-      compileProgram(folder, 'main.ts', join(output, 'main')),
-      compileProgram(folder, 'channel.ts', join(output, 'channel')),
+      compileProgram(files, 'main.ts', join(output, 'main')),
+      compileProgram(files, 'channel.ts', join(output, 'channel')),
     ])
     signal?.throwIfAborted()
     const { isCore, position = options.step, release } = options
     const listed = [...(await workers.ready()), ...(isCore ? directChecks(position, release) : [])]
     signal?.throwIfAborted()
-    const core = isCore && 'file' in main ? new Core(folder, main.file, position, release) : undefined
+    const core = isCore && 'file' in main ? new Core(files, main.file, position, release) : undefined
     return await use({ folder, listed, core, programs: { 'main.ts': main, 'channel.ts': channel } })
   } catch (error) {
     throw signal?.aborted ? signal.reason : error

@@ -4,6 +4,7 @@ import { realpathSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { SceneJob, SceneLine } from '#minikv-checks/demo/scene-job'
 import { compileProgram } from '#minikv-checks/harness/compile.node'
+import { ProgramFiles } from '#minikv-checks/harness/program-files.node'
 import type { Failure } from '#minikv-checks/report'
 import { Workers } from '#minikv-checks/workers/workers.node'
 import { AwakeTimer } from '#sim/awake-time.node'
@@ -32,7 +33,7 @@ export async function playScenes({ onLine, signal, ...job }: SceneOptions): Prom
   process.once('exit', removeFiles) // a closed pipe ends a command at once
   try {
     const folder = realpathSync(job.folder)
-    const program = await compileProgram(folder, 'main.ts', join(workers.scratch, 'program'))
+    const program = await compileProgram(new ProgramFiles(folder), 'main.ts', join(workers.scratch, 'program'))
     if ('failure' in program) return program.failure
     await workers.ready()
     const failure = await workers.processes[0]?.narrate({ ...job, folder, file: program.file }, onLine)

@@ -4,7 +4,9 @@ import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Compiled, compileProgram } from '#minikv-checks/harness/compile.node'
+import { ProgramFiles } from '#minikv-checks/harness/program-files.node'
 import type { Played, PlayJob } from '#minikv-checks/playground/play-job'
+import type { Snapshot } from '#minikv-checks/report'
 import { WORKER_FILE, writeWorkers } from '#minikv-checks/workers/bundle.node'
 import { WorkerProcess } from '#minikv-checks/workers/worker-process.node'
 import { AwakeTimer } from '#sim/awake-time.node'
@@ -21,6 +23,8 @@ const SCRATCH = /^minikv-playground-(\d+)-/
 export interface Source {
   /** Differs whenever the files do. */
   readonly fingerprint: string
+  /** The texts of that fingerprint, if the files may change. */
+  readonly snapshot?: Snapshot
   /** Returns the folder that has the files. It may write them into `unused`, which doesn't exist yet. */
   folder(unused: string): string
 }
@@ -99,7 +103,8 @@ export class Playground {
     if (known !== undefined) return known
     const base = join(scratch, 'programs', String(++this.#compilations))
     const folder = source.folder(join(base, 'source'))
-    const program = { ...(await compileProgram(folder, 'main.ts', join(base, 'compiled'))), folder }
+    const files = new ProgramFiles(folder, source.snapshot)
+    const program = { ...(await compileProgram(files, 'main.ts', join(base, 'compiled'))), folder }
     if (!('failure' in program)) this.#programs.set(source.fingerprint, program)
     return program
   }

@@ -124,10 +124,19 @@ export interface StepReport {
   readonly checks: readonly CheckReport[]
 }
 
+/** A program's files at one moment. A name is a path in the program's folder, with `/` between folders. */
+export interface Snapshot {
+  readonly texts: ReadonlyMap<string, string>
+  /** Whether `texts` would have a file of this name, had it existed. */
+  covers(name: string): boolean
+}
+
 /** The options of `checkStep`. */
 export interface CheckOptions {
   /** The folder that contains `main.ts`. */
   readonly folder: string
+  /** The texts to run in place of that folder's files. A caller that records the result passes those that it fingerprints. */
+  readonly snapshot?: Snapshot | undefined
   /** A step such as `5b`, or a checkpoint such as `5b.2`. */
   readonly step: string
   /** Whether the reader writes only the core. Their files are then also checked directly, against their tasks. */

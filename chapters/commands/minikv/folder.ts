@@ -1,6 +1,7 @@
 /** Reads and writes the folder of a minikv program. */
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import type { Snapshot } from '#minikv-checks/report'
 import { readText } from '../files/text-file.ts'
 import { fingerprint } from '../reader-files/fingerprint.ts'
 import { FOLDER_CONFIG } from '../self-check/folder-config.ts'
@@ -49,6 +50,15 @@ export function readSources(folder: string): Files {
   }
   visit('', 0)
   return files
+}
+
+/** Takes a result of `readSources`, and returns what makes the checks run exactly those texts. */
+export function snapshotOf(texts: Files): Snapshot {
+  const covers = (path: string) => {
+    const names = path.split('/')
+    return SOURCE_FILE.test(path) && names.length <= DEPTH_MAX && names.every(isProgramEntry)
+  }
+  return { texts, covers }
 }
 
 /** Returns a hash that changes with any of the files' names or texts. */

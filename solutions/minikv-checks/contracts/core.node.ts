@@ -1,11 +1,13 @@
 /** Decides which direct checks run for a reader who writes the core, and leads each failure to one of their files. */
 
+import { join } from 'node:path'
 import { writeProbedProgram } from '#minikv-checks/contracts/program.node'
 import { declarationOf, misspellingOf, stubsOf } from '#minikv-checks/contracts/sources.node'
 import { suspectOf } from '#minikv-checks/contracts/suspects'
 import { describeViolation, GENERAL_FAULTS } from '#minikv-checks/contracts/violation'
 import { listOf } from '#minikv-checks/contracts/wording'
 import type { DirectJob } from '#minikv-checks/harness/job'
+import type { ProgramFiles } from '#minikv-checks/harness/program-files.node'
 import { wrap } from '#minikv-checks/harness/story'
 import type { Failure } from '#minikv-checks/report'
 import type { Task } from '#minikv-checks/tasks/task'
@@ -18,22 +20,24 @@ const SCENARIO_HEADING = 'The whole program also failed, in a separate run with 
 
 /** The direct checks of one version of a program. Each runs at most once. */
 export class Core {
-  readonly #shared: Omit<DirectJob, 'task'>
+  readonly #files: ProgramFiles
+  readonly #shared: Omit<DirectJob, 'task' | 'text'>
   readonly #tasks: readonly Task[]
   readonly #results = new Map<Task, Promise<Failure | undefined>>()
 
   /** `compiled` is the result of `compileProgram` for `main.ts`. */
-  constructor(folder: string, compiled: string, position: string, release?: TaskRelease) {
-    this.#shared = { folder, position, file: writeProbedProgram(compiled) }
+  constructor(files: ProgramFiles, compiled: string, position: string, release?: TaskRelease) {
+    this.#files = files
+    this.#shared = { folder: files.folder, position, file: writeProbedProgram(compiled) }
     this.#tasks = tasksUpTo(position, release)
   }
 
   hasStub(task: Task): boolean {
-    return stubsOf(this.#shared.folder, task).length > 0
+    return stubsOf(this.#textOf(task.file), task).length > 0
   }
 
   jobOf(task: Task): DirectJob {
-    return { ...this.#shared, task }
+    return { ...this.#shared, task, text: this.#textOf(task.file) }
   }
 
   /** Checks a task, and then the earlier tasks in its file, whose rules the new code must keep. */
@@ -42,7 +46,8 @@ export class Core {
     const [failure] = await this.#failuresOf([task, ...earlier], runner)
     if (failure === undefined || failure.isUnwritten) return failure
     // A finished function may call a later task's stub.
-    const stubs = this.#tasks.flatMap((each) => (each.file === task.file ? stubsOf(this.#shared.folder, each) : []))
+    const source = this.#textOf(task.file)
+    const stubs = this.#tasks.flatMap((each) => (each.file === task.file ? stubsOf(source, each) : []))
     return (stubs.some(({ place }) => place.line === failure.place?.line) && (await this.#unwritten(runner))) || failure
   }
 
@@ -80,8 +85,12 @@ export class Core {
     const task = { checkpoint: suspect.task.checkpoint, file }
     if (thrownAt !== undefined) return { ...failure, task, place: thrownAt }
     const advice = `Your files pass their direct checks, but those cannot try every input. Start with ${listOf(names)} in ${file}, from task ${task.checkpoint}.`
-    const place = declarationOf(this.#shared.folder, file, names[0])
+    const place = declarationOf(this.#textOf(file), file, names[0])
     return { ...failure, task, place, text: [failure.text, '', ...wrap(advice)].join('\n') }
+  }
+
+  #textOf(file: string): string {
+    return this.#files.read(join(this.#files.folder, file)) ?? ''
   }
 
   async #unwritten(runner: Runner): Promise<Failure | undefined> {
@@ -105,9 +114,10 @@ export class Core {
     const { checkpoint, file, goal, names } = task
     const failure = await runner(this.jobOf(task))
     if (failure === undefined) return undefined
-    const stubs = stubsOf(this.#shared.folder, task)
+    const source = this.#textOf(file)
+    const stubs = stubsOf(source, task)
     if (stubs[0] === undefined) {
-      const place = failure.place?.file === file ? failure.place : declarationOf(this.#shared.folder, file, names[0])
+      const place = failure.place?.file === file ? failure.place : declarationOf(source, file, names[0])
       if (failure.violation !== undefined) return { ...failure, place }
       // The worker has ended, and with it the record of the input.
       return {
@@ -116,7 +126,7 @@ export class Core {
       }
     }
     for (const { name } of stubs) {
-      const similar = misspellingOf(this.#shared.folder, file, name)
+      const similar = misspellingOf(source, name)
       if (similar === undefined) continue
       const misspelt = describeViolation(task, {
         fault: `The name ${name} seems to be misspelt.`,
@@ -125,7 +135,7 @@ export class Core {
         expected: `have your code under the name ${name}: delete the stub, and correct the spelling of ${similar}`,
         reason: `The given code calls only ${name}, so your code would never run.`,
       })
-      return { ...misspelt, place: declarationOf(this.#shared.folder, file, similar) }
+      return { ...misspelt, place: declarationOf(source, file, similar) }
     }
     const missing = listOf(stubs.map(({ name }) => name))
     const text = `Task ${checkpoint}: ${goal}\nWrite ${missing} in ${file}, in place of the TODO. CONTRACTS.md has the rules.`

@@ -76,10 +76,10 @@ class DirectCheck {
   }
 
   #findMissingExport(module: Record<string, unknown>): Failure | undefined {
-    const { folder, task } = this.#job
+    const { text, task } = this.#job
     const name = task.names.map((each) => each.replace(/\..*/, '')).find((each) => module[each] === undefined)
     if (name === undefined) return undefined
-    const similar = misspellingOf(folder, task.file, name)
+    const similar = misspellingOf(text, name)
     const failure = describeViolation(task, {
       fault: `The export ${name} is missing.`,
       input: '',
@@ -87,7 +87,7 @@ class DirectCheck {
       expected: `export ${name}, with exactly that spelling`,
       reason: 'The given code calls it by that name, and would throw a TypeError each time.',
     })
-    return { ...failure, place: declarationOf(folder, task.file, similar ?? name) }
+    return { ...failure, place: declarationOf(text, task.file, similar ?? name) }
   }
 
   #demandOf(probe: Probe, clause: Clause): Demand {
@@ -125,7 +125,7 @@ class DirectCheck {
     return {
       ...failure,
       text: [failure.text, ...lastOutput(lab?.world.recording.slice(recordingStart) ?? [], clean)].join('\n'),
-      place: thrownAt ?? declarationOf(folder, file, name ?? names[0]),
+      place: thrownAt ?? declarationOf(this.#job.text, file, name ?? names[0]),
     }
   }
 }

@@ -1,10 +1,11 @@
 /** Compiles the program under test to JavaScript. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createRequire, isBuiltin } from 'node:module'
-import { join, relative, resolve, sep } from 'node:path'
+import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type * as Esbuild from 'esbuild'
 import type { Entry, Manifest } from '#minikv-checks/harness/manifest'
+import type { ProgramFiles } from '#minikv-checks/harness/program-files.node'
 import { wrap } from '#minikv-checks/harness/story'
 import type { Failure } from '#minikv-checks/report'
 import { encodingError } from '#serialization/bytes/source-encoding'
@@ -25,18 +26,19 @@ export function loadEsbuild(): typeof Esbuild {
 
 /** Remembers the JavaScript of the latest program, because a save changes few of its files. */
 class Transpiler {
-  readonly #latest = new Map<string, { readonly source: Buffer; readonly result: Esbuild.TransformResult }>()
+  readonly #latest = new Map<string, { readonly source: string; readonly result: Esbuild.TransformResult }>()
   #folder: string | undefined
 
-  async transpile(folder: string, name: string): Promise<Esbuild.TransformResult> {
-    if (folder !== this.#folder) this.#latest.clear()
-    this.#folder = folder
-    const sourcefile = resolve(folder, name)
-    const [source, latest] = [readFileSync(sourcefile), this.#latest.get(sourcefile)]
-    if (latest?.source.equals(source)) return latest.result
+  async transpile(files: ProgramFiles, name: string): Promise<Esbuild.TransformResult> {
+    if (files.folder !== this.#folder) this.#latest.clear()
+    this.#folder = files.folder
+    const sourcefile = resolve(files.folder, name)
+    const [source, latest] = [files.read(sourcefile) ?? '', this.#latest.get(sourcefile)]
+    if (latest?.source === source) return latest.result
     const result = await loadEsbuild().transform(source, {
       ...{ ...COMMON, sourcefile, sourcemap: true, loader: /\.[cm]?js$/.test(sourcefile) ? 'js' : 'ts' },
       ...(sourcefile.endsWith('.cts') && { format: 'cjs' }),
+      ...(sourcefile.endsWith('.json') && { loader: 'json', format: 'cjs' }),
     })
     this.#latest.set(sourcefile, { source, result })
     return result
@@ -49,48 +51,49 @@ const transpiler = new Transpiler()
  * Verifies an entry file and its imports, and compiles them for a worker. The simulator runs each as a module of its own
  * under its real path, so `import.meta` and stack traces are as in Node. Use a new `output` folder for each version.
  */
-export async function compileProgram(folder: string, entry: Entry, output: string): Promise<Compiled> {
-  if (!existsSync(join(folder, entry))) return { failure: { text: `The program has no file ${entry} yet.` } }
+export async function compileProgram(files: ProgramFiles, entry: Entry, output: string): Promise<Compiled> {
+  const { folder } = files
+  if (files.read(join(folder, entry)) === undefined)
+    return { failure: { text: `The program has no file ${entry} yet.` } }
   let modules: Manifest['modules']
   try {
     const { metafile } = await loadEsbuild().build({
       ...{ ...COMMON, format: 'esm', bundle: true, write: false, metafile: true, tsconfigRaw: {} },
-      ...{ absWorkingDir: folder, entryPoints: [`./${entry}`], plugins: [ownImportsOnly(folder)] },
+      ...{ absWorkingDir: folder, entryPoints: [`./${entry}`], plugins: [ownImportsOnly(files)] },
     })
-    const sources = Object.entries(metafile.inputs).filter(([name]) => !isBuiltin(name) && !name.endsWith('.json'))
+    const sources = Object.entries(metafile.inputs).filter(([name]) => !isBuiltin(name))
     const compiled = sources.map(async ([name, { imports }]) => [
       resolve(folder, name),
-      await compileFile(folder, name, imports),
+      await compileFile(files, name, imports),
     ])
     modules = Object.fromEntries(await Promise.all(compiled))
   } catch (error) {
     const [first]: readonly Esbuild.Message[] = Object(error).errors ?? []
     if (first === undefined) throw error
-    return { failure: { ...describe(first, folder), isLoadError: true } }
+    return { failure: { ...describe(first, files), isLoadError: true } }
   }
   mkdirSync(output, { recursive: true })
   const source = join(folder, entry)
   const manifest: Manifest = { folder, modules, entry: entry === 'main.ts' ? source : writeImporter(source, output) }
   const file = join(output, 'program.json')
-  writeFileSync(file, JSON.stringify({ ...manifest, hasGivenPrompt: hasGivenPrompt(folder) } satisfies Manifest))
+  writeFileSync(file, JSON.stringify({ ...manifest, hasGivenPrompt: hasGivenPrompt(files) } satisfies Manifest))
   return { file }
 }
 
 /** Only a reader who writes the core has a position. In step 7e, they may replace the prompt. */
-function hasGivenPrompt(folder: string): boolean {
-  const prompt = join(folder, 'prompt.ts')
-  if (!existsSync(join(folder, '.checkpoint.json')) || !existsSync(prompt)) return false
-  return GIVEN_REPLY.test(readFileSync(prompt, 'utf8'))
+function hasGivenPrompt(files: ProgramFiles): boolean {
+  if (!existsSync(join(files.folder, '.checkpoint.json'))) return false
+  return GIVEN_REPLY.test(files.read(join(files.folder, 'prompt.ts')) ?? '')
 }
 
 async function compileFile(
-  folder: string,
+  files: ProgramFiles,
   name: string,
   found: Esbuild.Metafile['inputs'][string]['imports'],
 ): Promise<Precompiled> {
-  const { code, map } = await transpiler.transpile(folder, name)
+  const { code, map } = await transpiler.transpile(files, name)
   const own = found.filter(({ external, path }) => !external && !isBuiltin(path))
-  const imports = Object.fromEntries(own.map(({ path, original = path }) => [original, resolve(folder, path)]))
+  const imports = Object.fromEntries(own.map(({ path, original = path }) => [original, resolve(files.folder, path)]))
   return { code, map, imports }
 }
 
@@ -102,17 +105,29 @@ function writeImporter(source: string, output: string): string {
   return file
 }
 
-/** Rejects packages. A built-in module becomes a list of its exports, so that esbuild finds a name that it lacks. */
-function ownImportsOnly(folder: string): Esbuild.Plugin {
+/**
+ * Loads the program from `files`, and rejects packages. A built-in module becomes a list of its exports, so that esbuild
+ * finds a name that it lacks.
+ */
+function ownImportsOnly(files: ProgramFiles): Esbuild.Plugin {
   return {
     name: 'own imports only',
     setup(build) {
       build.onResolve({ filter: /^/ }, ({ path, resolveDir, kind }) => {
         if (isBuiltin(path) && kind !== 'import-statement') return { external: true }
         if (isBuiltin(path)) return { namespace: 'node', path: path.replace(/^node:/, '') }
-        if (path.startsWith('.') && resolve(resolveDir, path).startsWith(join(folder, '/'))) return undefined
+        const imported = resolve(resolveDir, path)
+        if (path.startsWith('.') && imported.startsWith(join(files.folder, '/'))) {
+          const found = files.resolve(imported)
+          return found === undefined ? undefined : { path: found }
+        }
         const text = `it imports "${path}". minikv may import only Node's built-in modules, such as "node:fs", and the files in its own folder, such as "./store.ts"`
         return { errors: [{ text }] }
+      })
+      build.onLoad({ filter: /^/, namespace: 'file' }, ({ path }) => {
+        const contents = files.read(path)
+        if (contents !== undefined) return { contents, loader: 'default' }
+        return { errors: [{ text: `${files.nameOf(path)} is missing or unreadable` }] }
       })
       build.onLoad({ filter: /^/, namespace: 'node' }, ({ path }) => {
         const names = new Set(['default', ...Object.keys(createRequire(import.meta.url)(`node:${path}`))])
@@ -122,12 +137,12 @@ function ownImportsOnly(folder: string): Esbuild.Plugin {
   }
 }
 
-function describe({ text, location }: Esbuild.Message, folder: string): Failure {
+function describe({ text, location }: Esbuild.Message, files: ProgramFiles): Failure {
   const sentence = (reason: string) => wrap(`The program cannot be loaded: ${oneLine(reason)}.`).slice(0, 8)
   const head = sentence(text.replace(/\.$/, ''))
   if (location === null) return { text: head.join('\n') }
-  const path = resolve(folder, location.file)
-  const place = { file: relative(folder, path).replaceAll(sep, '/'), line: location.line }
+  const path = resolve(files.folder, location.file)
+  const place = { file: files.nameOf(path), line: location.line }
   const wrongEncoding = existsSync(path) ? encodingError(place.file, readFileSync(path)) : undefined
   if (wrongEncoding !== undefined) return { text: sentence(wrongEncoding).join('\n'), place }
   const source = wrap(`    at ${place.file}:${place.line}\n    ${location.lineText.trim().replace(/\p{Cc}/gu, ' ')}`)

@@ -27,6 +27,8 @@ export interface Job {
 /** The direct check of one of the reader's tasks. */
 export interface DirectJob extends Pick<Job, 'file' | 'folder' | 'inspect'> {
   readonly task: Task
+  /** The source of the task's file. */
+  readonly text: string
   /** The reader's checkpoint, which decides whether a clause still holds. */
   readonly position: string
 }

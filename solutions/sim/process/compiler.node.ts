@@ -86,6 +86,8 @@ export class Compiler {
     return cached(known, specifier, () => {
       const { imports = {} } = this.#provided.get(parent) ?? {}
       if (Object.hasOwn(imports, specifier)) return String(imports[specifier])
+      const path = specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier
+      if (this.#provided.has(path)) return path // it need not be on the disk
       const mayBeAlias = TYPESCRIPT_FILE.test(parent) && !specifier.startsWith('.') && !isBuiltin(specifier)
       return (mayBeAlias && resolveAlias(specifier, this.#optionsOf(parent))) || resolveModule(specifier, parent, kind)
     })

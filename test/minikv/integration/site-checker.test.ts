@@ -8,11 +8,12 @@ import { setImmediate } from 'node:timers/promises'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import { MinikvRuns } from '../../../.vitepress/dev-server/minikv.ts'
 import { Checker } from '../../../.vitepress/dev-server/minikv-checker.ts'
+import type { Outcome } from '../../../.vitepress/dev-server/minikv-state.ts'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { hasHeartbeat, startHeartbeat } from '../../../chapters/commands/minikv/checking/heartbeat.ts'
 import { fingerprintOfMine } from '../../../chapters/commands/minikv/progress/passes.ts'
-import { saveResults } from '../../../chapters/commands/minikv/progress/results.ts'
-import { edit, readerAt, recordRun, savePass } from '../core-reader.ts'
+import { copyProject } from '../../site/project-copy.ts'
+import { readerAt, recordRun, savePass } from '../core-reader.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'quorum-checker-'))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -47,46 +48,47 @@ test('the site leaves the checks to a terminal’s watcher only while its heartb
 })
 
 /** Follows a reader's program with a fake checker. Its runs store nothing, unless `onRun` does. */
-async function followWith(onRun: (reader: string, count: number) => string | undefined) {
+async function followWith(onRun: (reader: string, count: number) => Partial<Outcome>) {
   const reader = await readerAt('1b.1')
   const start = vi.spyOn(Checker.prototype, 'start').mockImplementation(() => {})
   const run = vi.spyOn(Checker.prototype, 'run').mockImplementation(async () => {
     await setImmediate()
-    return { isDone: true, text: onRun(reader, run.mock.calls.length) ?? '' }
+    return { isDone: true, text: '', ...onRun(reader, run.mock.calls.length) }
   })
   const runs = new MinikvRuns(reader, () => {})
   onTestFinished(() => {
     runs.close()
     for (const spy of [start, run]) spy.mockRestore()
   })
-  const settled = async () => {
-    await expect.poll(() => runs.follow().running).toBeUndefined()
-    return { state: runs.follow(), runCount: run.mock.calls.length }
-  }
-  return { reader, settled, ...(await settled()) }
+  await expect.poll(() => runs.follow().running).toBeUndefined()
+  return { reader, state: runs.follow(), versions: run.mock.calls.map(([, { files }]) => files) }
 }
 
-test('the site repeats a run that was discarded while an editor saved the same text again', async () => {
-  const { state, runCount } = await followWith((reader, count) => {
-    if (count === 1) return
-    recordRun(reader, 'passed')
-    savePass(reader)
+test('the site asks for its version of the program again, for as long as the runs meet saves that its polls miss', async () => {
+  const { reader, state, versions } = await followWith((folder, count) => {
+    if (count < 3) return { isDone: false, hasMissedSave: true }
+    recordRun(folder, 'passed')
+    savePass(folder)
+    return {}
   })
-  expect([runCount, state.results['1b.1']?.isCurrent]).toEqual([2, true])
+  expect(versions).toEqual(Array(3).fill(fingerprintOfMine(reader)))
+  expect(state.results['1b.1']?.isCurrent).toBe(true)
 })
 
-test.for([
-  ['twice if they give no reason', undefined, 2],
-  ['once if they report a problem', 'The disk is full.', 1],
-] as const)('checks that store no result run %s', async ([, problem, count]) => {
-  const { state, runCount } = await followWith(() => problem)
-  expect([runCount, state.problem]).toEqual([count, problem])
+test('checks that report a problem run only once', async () => {
+  const { state, versions } = await followWith(() => ({ text: 'The disk is full.' }))
+  expect([versions.length, state.problem]).toEqual([1, 'The disk is full.'])
 })
 
-test('each version of the program gets a repeat, also if its run has left only an unfinished result', async () => {
-  const { reader, settled, runCount } = await followWith((folder) => {
-    saveResults(folder, { step: '1b.1', passed: true, checks: [], isUnfinished: true }, fingerprintOfMine(folder))
+test('the checker tells the site if the program is not the version that the site has seen', {
+  timeout: 120_000,
+}, async () => {
+  const copy = copyProject()
+  const checker = new Checker(copy.root, () => {})
+  onTestFinished(() => {
+    checker.close()
+    copy.remove()
   })
-  edit(reader, 'channel.ts', (text) => `${text}void 'edited'\n`)
-  expect([runCount, (await settled()).runCount]).toEqual([2, 4])
+  const outcome = await checker.run('check', { step: '1a.1', files: 'another version' })
+  expect(outcome).toEqual({ isDone: false, text: '', hasMissedSave: true })
 })

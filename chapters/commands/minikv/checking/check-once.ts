@@ -30,7 +30,7 @@ export interface Selection extends Pick<CheckOptions, 'seed' | 'seeds' | 'filter
 /** The options of `checkAndPrint`. */
 export interface PrintOptions
   extends Selection,
-    Pick<CheckOptions, 'isCore' | 'position' | 'release' | 'replayFolder' | 'signal'> {
+    Pick<CheckOptions, 'isCore' | 'position' | 'release' | 'replayFolder' | 'signal' | 'snapshot'> {
   /** The folder of the book, or of the exported project. */
   readonly root: string
   readonly compiler?: 'typescript'

@@ -6,7 +6,7 @@ import type { Workers } from '#minikv-checks/check.node'
 import { mayShowHarm } from '#minikv-checks/demonstrations/list'
 import type { CheckReport, Harm } from '#minikv-checks/report'
 import { rowsOf, terminalScreen } from '../../terminal/screen.ts'
-import { MINE } from '../folder.ts'
+import { type Files, fingerprintOfFiles, MINE, readSources, snapshotOf } from '../folder.ts'
 import { fingerprintOfMine } from '../progress/passes.ts'
 import { checkOptionsOf, readPosition } from '../progress/position.ts'
 import { readResult, saveResults } from '../progress/results.ts'
@@ -31,9 +31,10 @@ export interface HarmOptions extends Pick<PrintOptions, 'hintsBelow'> {
  */
 export async function showHarm(root: string, verdict: Verdict, options: HarmOptions): Promise<Verdict> {
   if (!mayShowHarm(verdict)) return verdict
-  const files = fingerprintOfMine(root)
+  const sources = readSources(join(root, MINE))
+  const files = fingerprintOfFiles(sources)
   if (readResult(root, verdict.step)?.files !== files) return verdict // it is about code that has changed since
-  const harm = await demonstrate(root, verdict, options)
+  const harm = await demonstrate(root, sources, verdict, options)
   if (harm === undefined || fingerprintOfMine(root) !== files) return verdict
   const addHarm = (check: CheckReport) => (check.failure ? { ...check, failure: { ...check.failure, harm } } : check)
   const whole = { ...verdict, checks: verdict.checks.map(addHarm) }
@@ -55,6 +56,7 @@ function formatHarm({ text, replayFile }: Harm, verdict: Verdict, subject: Subje
 
 async function demonstrate(
   root: string,
+  sources: Files,
   verdict: Verdict,
   { signal, workers }: HarmOptions,
 ): Promise<Harm | undefined> {
@@ -64,6 +66,7 @@ async function demonstrate(
       ...checkOptionsOf(readPosition(root)),
       step: verdict.step,
       folder: join(root, MINE),
+      snapshot: snapshotOf(sources),
       replayFolder: join(root, '.data/replays'),
       keepsWorkers: workers !== undefined,
       signal,

@@ -7,7 +7,7 @@ import { tasksOf } from '#minikv-checks/tasks/tasks'
 import { withLatest } from '../../progress/progress-record.ts'
 import type { Verdict } from '../checking/print.ts'
 import { checkpointsOf, isOptional, progressKeyOf, recordOf, type Step, spanOf, stepAfter } from '../find-step.ts'
-import { MINE } from '../folder.ts'
+import { MINE, snapshotOf } from '../folder.ts'
 import { recordFolder, requireState } from '../progress/passes.ts'
 import { checkOptionsOf, isSupplied, type Position, withoutSolved, withSolved } from '../progress/position.ts'
 import { carryFailures } from '../progress/records.ts'
@@ -75,7 +75,7 @@ export async function next(root: string, options: NextOptions = {}): Promise<Nex
   const skippable = options.target === undefined ? [] : skippableFrom(root, position)
   const skipped = skippable.filter((each) => target !== undefined && spanOf(each).first < spanOf(target).first)
   const isSkipping = skipped.includes(checkpoint)
-  const failed = isPlumbing(checkpoint) || isSkipping ? undefined : await findFailure(root, position, files, options)
+  const failed = isPlumbing(checkpoint) || isSkipping ? undefined : await findFailure(root, position, state, options)
   if (failed !== undefined) return { checkpoint, hasMoved: false, given: [...given], failed }
   if (target === undefined) return { checkpoint, hasMoved: false, given: [...given] }
   withLock(root, () => {
@@ -150,7 +150,7 @@ function chooseTarget(root: string, position: Position, named: Step | undefined)
 async function findFailure(
   root: string,
   position: Position,
-  files: string,
+  { files, sources }: ReaderState,
   { signal, workers, onChecking, onChecked }: NextOptions,
 ): Promise<Verdict | undefined> {
   const step = position.checkpoint.id
@@ -163,7 +163,7 @@ async function findFailure(
   const { checkTypes } = await import('../checking/check-once.ts')
   const types = checkTypes({ folder: MINE }, { root, signal })
   const checked = await checkStep(
-    { ...folders, step, only: true, ...checkOptionsOf(position), keepsWorkers, signal },
+    { ...folders, snapshot: snapshotOf(sources), step, only: true, ...checkOptionsOf(position), keepsWorkers, signal },
     workers,
   ).finally(() => types)
   // A syntax error would be reported twice.

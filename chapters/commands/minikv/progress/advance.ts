@@ -12,11 +12,12 @@ import {
 import { capitalLabelOf, isBefore } from '#minikv-checks/step-order'
 import { withStatusLine } from '../checking/status-line.ts'
 import { findStep, isOptional, recordOf, type Step, spanOf, stepAfter } from '../find-step.ts'
-import { MINE } from '../folder.ts'
+import { MINE, snapshotOf } from '../folder.ts'
 import { CHECKPOINTS, STEPS } from '../steps.ts'
 import { fingerprintOfMine, hasPassed, RELEASE, readState } from './passes.ts'
 import { checkOptionsOf, readPosition } from './position.ts'
 import { record } from './results.ts'
+import type { ReaderState } from './state.ts'
 
 /** The options of `advance`. */
 export interface AdvanceOptions extends Pick<CheckOptions, 'onResult'> {
@@ -25,26 +26,31 @@ export interface AdvanceOptions extends Pick<CheckOptions, 'onResult'> {
   readonly workers?: Workers | undefined
   /** Called when a checkpoint's pass has been recorded. */
   onPassed(checkpoint: Step): void
+  /** Called after the checks have ended at a pass that was not recorded, because the program differed at that moment. */
+  onDiscarded(): void
 }
 
 /**
  * Checks the checkpoints from `first` on, and returns the first that fails. Usually that is `first` itself, but a new
- * clone may have a program that is further along. It also stops if the fingerprint of the program is no longer `files`,
+ * clone may have a program that is further along. It also stops if the program is no longer that of the state,
  * and after the checkpoint of the reader's position.
  */
 export async function advance(
   root: string,
   first: Step | undefined,
-  files: string,
-  { signal, workers, onPassed, onResult }: AdvanceOptions,
+  { files, sources }: ReaderState,
+  { signal, workers, onPassed, onDiscarded, onResult }: AdvanceOptions,
 ): Promise<Step | undefined> {
   const position = readPosition(root)
   const isBeyond = (step: Step) => position !== undefined && spanOf(step).first > spanOf(position.checkpoint).last
   if (first === undefined || isBeyond(first)) return first
   let next: Step | undefined = first
+  let isDiscarded = false
   const stop = new AbortController()
   const recordPass = (report: StepReport) => {
-    if (stop.signal.aborted || !record(root, report, files)) return stop.abort()
+    if (stop.signal.aborted) return
+    isDiscarded = !record(root, report, files)
+    if (isDiscarded) return stop.abort()
     const checkpoint = findStep(report.step)
     next = stepAfter(checkpoint)
     onPassed(checkpoint)
@@ -52,6 +58,7 @@ export async function advance(
   }
   const options = {
     folder: join(root, MINE),
+    snapshot: snapshotOf(sources),
     step: first.id,
     ...checkOptionsOf(position),
     keepsWorkers: workers !== undefined,
@@ -62,6 +69,7 @@ export async function advance(
   } catch (error) {
     if (signal.aborted || !stop.signal.aborted) throw error
   }
+  if (isDiscarded) onDiscarded()
   return next
 }
 
@@ -78,9 +86,13 @@ export async function lastPassingStep(root: string, signal: AbortSignal, workers
     const first = CHECKPOINTS.find((each) => !hasPassed(state, each) || recordOf(records, each)?.release !== RELEASE)
     const known = CHECKPOINTS[(first === undefined ? CHECKPOINTS.length : spanOf(first).first) - 1]
     if (known !== undefined) console.log(pc.green(`This code has already passed the steps up to ${known.id}.`))
-    const failing = first && (await advanceVisibly(root, first, files, { signal, workers }))
+    let isDiscarded = false
+    const onDiscarded = () => {
+      isDiscarded = true
+    }
+    const failing = first && (await advanceVisibly(root, first, state, { signal, workers, onDiscarded }))
     signal.throwIfAborted() // Ctrl+C also ends the workers, which looks like a failure
-    if (fingerprintOfMine(root) === files) {
+    if (!isDiscarded && fingerprintOfMine(root) === files) {
       if (failing !== undefined) console.log(`${capitalLabelOf(failing.id)} does not pass yet.`)
       return STEPS.findLast(({ id }) => failing === undefined || isBefore(id, failing.stepId))
     }
@@ -92,8 +104,8 @@ export async function lastPassingStep(root: string, signal: AbortSignal, workers
 function advanceVisibly(
   root: string,
   first: Step,
-  files: string,
-  options: Pick<AdvanceOptions, 'signal' | 'workers'>,
+  program: ReaderState,
+  options: Pick<AdvanceOptions, 'signal' | 'workers' | 'onDiscarded'>,
 ): Promise<Step | undefined> {
   const startMs = performance.now()
   let [current, passed] = [first, 0]
@@ -113,6 +125,6 @@ function advanceVisibly(
       current = stepAfter(checkpoint) ?? checkpoint
       passed = 0
     }
-    return advance(root, first, files, { ...options, onPassed, onResult })
+    return advance(root, first, program, { ...options, onPassed, onResult })
   })
 }
