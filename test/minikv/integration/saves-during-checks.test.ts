@@ -123,7 +123,7 @@ test('the playground keeps for a version only what it has compiled from that ver
   onTestFinished(() => playground.close())
   const played = runRequest(root, playground, { request: { step: STEP, program: 'mine' } })
   await Promise.resolve() // the playground has read the program
-  change(root, 'channel.ts', '')
+  change(root, 'channel.ts', 'const =')
   expect((await played).failure).toBeUndefined()
 })
 

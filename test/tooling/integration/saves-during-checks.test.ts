@@ -1,7 +1,6 @@
 /** An exercise's report belongs to the texts that ran, whenever the reader saves. */
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { setImmediate } from 'node:timers/promises'
 import { afterAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { findExercise, readBook } from '../../../chapters/commands/contents/exercises.ts'
 import { CheckRunner } from '../../../chapters/commands/exercise-runner/runner.ts'
@@ -39,7 +38,7 @@ afterAll(async () => {
 /** Saves after the runner has read the files, and before its process loads them. */
 async function checkDuring(save: () => void) {
   const report = runner.check(exercise)
-  await setImmediate()
+  await new Promise(setImmediate)
   save()
   return report
 }
@@ -69,7 +68,7 @@ test('learn repeats a run that has read a file in the middle of a save of the sa
   const check = vi.spyOn(CheckRunner.prototype, 'check').mockImplementation(original.bind(runner))
   check.mockImplementationOnce(() => {
     clone.write(MINE, '')
-    void setImmediate().then(() => clone.write(MINE, RIGHT[MINE]))
+    setImmediate(() => clone.write(MINE, RIGHT[MINE]))
     return original.call(runner, exercise)
   })
   const ended = learn(clone.root, ['1.1'])
