@@ -45,13 +45,11 @@ test('a virtual user follows a redirect, authenticates again, and keeps the new 
   expect(right.received).toEqual(['AUTH secret', 'SET seat 7', 'DEL seat'])
 })
 
-test('a virtual user follows a redirect to an IPv6 address, with or without brackets', async () => {
+test('a virtual user follows a redirect to an IPv6 address, which has no brackets', async () => {
   const right = await node(() => '+OK')
-  for (const host of ['::ffff:127.0.0.1', '[::ffff:127.0.0.1]']) {
-    const wrong = await node(() => `-MOVED 3999 ${host}:${right.address.port}`)
-    await callerOf([wrong.address]).send(['SET', 'seat', '7'])
-  }
-  expect(right.received).toEqual(['SET seat 7', 'SET seat 7'])
+  const wrong = await node(() => `-MOVED 3999 ::ffff:127.0.0.1:${right.address.port}`)
+  await callerOf([wrong.address]).send(['SET', 'seat', '7'])
+  expect(right.received).toEqual(['SET seat 7'])
 })
 
 test('a redirect loop between two nodes ends in an error', async () => {

@@ -150,7 +150,7 @@ test.each([
 
 test('each user command reports its fields', async () => {
   const user = { name: 'ada', grants: [] }
-  kv.respond = (request) => [200, request.startsWith('GET') ? { users: [user] } : user]
+  kv.respond = (request) => [200, request.startsWith('GET') ? { version: '0.18.0', users: [user] } : user]
   expect(await kv.json('user', 'add', 'ada', HOST)).toEqual([0, { ...user, token: expect.any(String) }])
   expect(await kv.json('user', 'change', 'ada', HOST)).toEqual([0, user])
   expect(await kv.json('user', 'list', HOST)).toEqual([0, { users: [user] }])
