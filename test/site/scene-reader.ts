@@ -23,6 +23,11 @@ export function sentenceOf(scene: Locator): Promise<string> {
   return scene.locator('.figure-sentence').innerText()
 }
 
+/** Returns the number beside the scene's slider. */
+export function numberOf(scene: Locator): Promise<string> {
+  return scene.locator('.scene-knob mark').innerText()
+}
+
 /** Moves the clock to the film's end, and returns the sentence there. */
 export async function lastSentenceOf(scene: Locator): Promise<string> {
   await scene.getByRole('slider', { name: 'Time', exact: true }).press('End')

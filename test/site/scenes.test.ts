@@ -1,6 +1,6 @@
 /** The scenes on a published site. `test/figures/` tests their films, and `scene-rows.ts` lists them. */
 import { join } from 'node:path'
-import type { BrowserContextOptions, Locator } from 'playwright-core'
+import type { BrowserContextOptions, Locator, Page } from 'playwright-core'
 import { expect, inject, test, vi } from 'vitest'
 import { root } from '../../chapters/commands/files/root.ts'
 import { readText } from '../../chapters/commands/files/text-file.ts'
@@ -8,9 +8,9 @@ import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
 import { builtSite } from './built-sites.ts'
 import { contrastOf, GRAPHIC_CONTRAST_MIN } from './contrast.ts'
-import { openExample, press, replaceCode, run, visit } from './example-reader.ts'
+import { codeOf, openExample, press, replaceCode, run, visit } from './example-reader.ts'
 import { inBrowser } from './in-browser.ts'
-import { changeScene, findScene, lastSentenceOf, sentenceOf } from './scene-reader.ts'
+import { changeScene, findScene, lastSentenceOf, numberOf, sentenceOf } from './scene-reader.ts'
 import { SCENE_ROWS, type SceneRow } from './scene-rows.ts'
 
 vi.setConfig({ testTimeout: 180_000 })
@@ -119,18 +119,46 @@ test('a slider shows its outcome at once, and no sentence moves the controls', a
   expect(await scene.locator('.scene-action').innerText()).toBe('Watch it happen')
 })
 
-test('after a slider has edited the example, a reload offers the edits and opens no editor', async () => {
-  const scene = await open({ path: '/05-raft/', example: 'lost-order' })
+async function followLinkAndGoBack(page: Page): Promise<void> {
+  await page.locator('a[rel=next]').click()
+  await page.locator('[data-scene="kept-order"]').waitFor({ state: 'detached' })
+  await page.goBack()
+}
+
+test.each([
+  ['a reload', (page: Page) => page.reload()],
+  ['a link and Back', followLinkAndGoBack],
+])('after %s, the slider, the picture and the closed example keep the slider’s number', async (_, leaveAndReturn) => {
+  const scene = await open({ path: '/05-raft/', example: 'kept-order' }, { reducedMotion: 'reduce' })
   const page = scene.page()
-  await scene.locator('.scene-knob input').fill('2')
+  await scene.locator('.scene-knob input').fill('0')
   await scene.getByText('drawn from your edit').waitFor()
-  await page.reload()
+  const outcome = await sentenceOf(scene)
+  await leaveAndReturn(page)
   await page.getByRole('button', { name: 'Open your edits' }).waitFor()
-  await page.waitForLoadState('networkidle')
+  await page.evaluate(() => dispatchEvent(new Event('beforeprint'))) // after Back, the scene is an empty placeholder
+  await findScene(page, 'kept-order')
+  expect(await numberOf(scene)).toBe('1')
+  await scene.getByText('drawn from your edit').waitFor()
+  expect(await sentenceOf(scene)).toBe(outcome)
   expect(await page.locator('.example .cm-editor').count()).toBe(0)
+  expect(await codeOf(await openExample(page, 'kept-order-1')).innerText()).toContain('MACHINES_NEEDED = 1')
 })
 
-test('Show the original takes the slider’s number out of the example, and keeps typed edits', async () => {
+test('a slider follows a typed number, which the scene draws once the editor is closed', async () => {
+  const scene = await open({ path: '/05-raft/', example: 'kept-order' }, { reducedMotion: 'reduce' })
+  const example = await openExample(scene.page(), 'kept-order-1')
+  await replaceCode(example, KEPT_ORDER.replace('MACHINES_NEEDED = 2', 'MACHINES_NEEDED = 3'))
+  expect(await numberOf(scene)).toBe('3')
+  await press(example, 'Reset')
+  expect(await numberOf(scene)).toBe('2')
+  await press(example, 'Undo reset')
+  await press(example, 'Close')
+  await scene.getByText('drawn from your edit').waitFor()
+  expect(await numberOf(scene)).toBe('3')
+})
+
+test('Show the original resets the slider’s number, however it was set, and keeps the other edits', async () => {
   const scene = await open({ path: '/05-raft/', example: 'kept-order' }, { reducedMotion: 'reduce' })
   const page = scene.page()
   const button = page.locator('[data-example="kept-order-1"] .example-button')
@@ -156,9 +184,10 @@ test('Show the original takes the slider’s number out of the example, and keep
   expect(await button.textContent()).toBe('Open your edits')
   expect(await storedTexts()).toMatch(/MACHINES_NEEDED = 2.*\/\/ mine/)
 
-  await typeAndRun(KEPT_ORDER.replace('MACHINES_NEEDED = 2', 'MACHINES_NEEDED = 1'))
+  await typeAndRun(`${KEPT_ORDER.replace('MACHINES_NEEDED = 2', 'MACHINES_NEEDED = 1')}// mine too`)
   await press(scene, 'Show the original')
-  expect(await storedTexts(), 'a typed number stays').toContain('MACHINES_NEEDED = 1')
+  expect(await storedTexts()).toMatch(/MACHINES_NEEDED = 2.*\/\/ mine too/)
+  expect(await numberOf(scene)).toBe('2')
 })
 
 test('the cluster of the Raft opening fits below the header, with all its controls', {

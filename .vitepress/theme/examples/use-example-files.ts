@@ -1,19 +1,21 @@
 /** The editors of an example's files, whose edits are kept in the tab and nowhere else. */
 import type { Extension } from '@codemirror/state'
 import { EditorView } from '@codemirror/view'
-import { onBeforeUnmount, onMounted, type Ref, shallowRef } from 'vue'
+import { computed, onBeforeUnmount, onMounted, type Ref, shallowRef } from 'vue'
 import { adoptText, codeState, foldGiven, textOf, unfold } from '../editor/code-editor.ts'
 import { runKeys } from '../editor/run-keys.ts'
+import type { SceneLink } from '../scenes/link.ts'
 import { openingOf } from './opening.ts'
 import { fitPastedLines } from './pasted-lines.ts'
 import type { Placement } from './placement.ts'
 import type { ExampleRunner } from './runner.ts'
-import { type Edits, loadEdits, saveEdits } from './scratch.ts'
+import type { Edits } from './scratch.ts'
 
 export interface FilesOptions {
   readonly runner: ExampleRunner
   readonly placement: Placement
-  readonly storageKey: string
+  /** Holds the edits. */
+  readonly link: SceneLink
   /** The id of the element that explains the keys. */
   readonly describedBy: string
   /** Further extensions for each editor. */
@@ -34,15 +36,14 @@ export interface ExampleFiles {
 }
 
 export function useExampleFiles(options: FilesOptions): ExampleFiles {
-  const { runner, storageKey, describedBy, extensions, run } = options
+  const { runner, link, describedBy, extensions, run } = options
   const views = new Map<string, EditorView>()
-  const edits = shallowRef<Edits>(loadEdits(storageKey))
+  const edits = computed(() => link.edits)
   const isStored = shallowRef(true)
 
   function store(): void {
     const texts = Array.from(views, ([path, view]) => [path, textOf(view.state)] as const)
-    edits.value = Object.fromEntries(texts.filter(([path, text]) => text !== runner.sources[path]))
-    isStored.value = saveEdits(storageKey, edits.value)
+    isStored.value = link.setEdits(Object.fromEntries(texts.filter(([path, text]) => text !== runner.sources[path])))
   }
 
   function replace(next: Edits): void {
