@@ -198,6 +198,11 @@ test('work stored without a version history opens, survives undo, and can be res
   await page.getByText('Unknown date').waitFor()
   await page.getByRole('button', { name: /^Restore .* 31 characters longer/ }).click()
   await expect.poll(() => content.textContent()).toBe('// the work of a whole evening')
+
+  await page.getByText('Restored.').waitFor()
+  await page.keyboard.press('Escape')
+  expect(await page.getByRole('dialog').count(), 'Escape closes the dialog, although Restore is gone').toBe(0)
+  expect(await page.locator(':focus').innerText()).toBe('More')
 }, 120_000)
 
 test('an import backs up the text that it replaces', async () => {
