@@ -248,6 +248,9 @@ test('another editor’s save appears in the page, and the reader resolves a con
 
   await page.getByRole('button', { name: 'Compare' }).press('Enter')
   await page.locator('.cm-deletedChunk', { hasText: 'theirs again' }).waitFor()
+  const buttons = await page.locator('.cm-chunkButtons').evaluate((row) => row.getBoundingClientRect().bottom)
+  const changedLine = await page.locator('.cm-deletedLine').boundingBox()
+  expect(changedLine?.y, 'the buttons must cover no code').toBeGreaterThanOrEqual(buttons)
   expect(await violations(page, { within: '.editor' })).toEqual([])
   await page.getByRole('button', { name: 'Keep mine' }).press('Enter')
   await page.getByText('The other version was backed up as channel.ts.mine-backup.').waitFor()
