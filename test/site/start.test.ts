@@ -144,6 +144,20 @@ test('after a failing run, the rule and its replay both fit below the header', {
   expect((await figure.locator('.office-editor').boundingBox())?.y).toBeGreaterThanOrEqual(60)
 })
 
+test('on a phone, the summary and the verdict are in view after a run', async () => {
+  const viewport = { width: 390, height: 664 }
+  const { page } = await book.open({ reducedMotion: 'reduce', viewport, hasTouch: true, isMobile: true })
+  await settle(page, `${book.site.address}/start.html`)
+  const figure = page.locator('.office-rule')
+  await figure.scrollIntoViewIfNeeded()
+  await figure.locator('.cm-content').waitFor()
+  await figure.getByRole('button', { name: 'Run my code' }).tap()
+  await figure.getByText('Ada and Ben both have a ticket').waitFor()
+  expect((await figure.locator('.office-run strong').boundingBox())?.y).toBeGreaterThanOrEqual(60)
+  const verdictBottom = await figure.locator('.office-verdict').evaluate((box) => box.getBoundingClientRect().bottom)
+  expect(verdictBottom).toBeLessThanOrEqual(viewport.height)
+})
+
 test('two quick clicks take two steps of a figure, although the first changes the label', async () => {
   const { page } = await book.open({ reducedMotion: 'reduce' })
   await settle(page, `${book.site.address}/start.html`)

@@ -35,9 +35,7 @@ const recorder = new Recorder<string, never, Verdict>(open, (chunk) => {
   replay(verdicts.value.find(({ isPassed }) => !isPassed) ?? verdicts.value[OPENING_CHECK])
   if (!isRequested || checkedText.value === undefined) return
   rememberChecked(checkedText.value)
-  void nextTick(() =>
-    controls.value?.closest('figure')?.querySelector('.figure-sentence')?.scrollIntoView({ block: 'nearest' }),
-  )
+  void nextTick(revealResults)
 })
 onMounted(() => {
   const earlier = recallChecked()
@@ -64,6 +62,12 @@ const spoken = computed(() => {
   const { scenario, sentence: reason, calls } = chosen.value
   return [summary.value, [`${scenario.title}.`, reason, ...calls.map((call) => `${call}.`)].join(' ')]
 })
+
+/** Scrolls to the replay's caption, as far as the summary stays in view. A phone has no room for both. */
+function revealResults(): void {
+  controls.value?.closest('figure')?.querySelector('.figure-sentence')?.scrollIntoView({ block: 'nearest' })
+  controls.value?.scrollIntoView({ block: 'nearest' })
+}
 
 function run(): void {
   isRequested = true
