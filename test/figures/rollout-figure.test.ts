@@ -77,6 +77,19 @@ test('a faulty file sent to all nodes crashes them all, and they can’t fetch t
   expect(await until(fleet, 'All nodes have file 3.')).toMatch(/\d+ requests have failed\.$/)
 })
 
+test('the total of failed requests includes those from before the correction, and the next file starts at 0', async () => {
+  const fleet = await opened('file')
+  fleet.deploy(true)
+  await fleet.pass(10_000)
+  const failedBefore = fleet.view.counts.failed
+  fleet.deploy(false)
+  for (const { name } of fleet.view.nodes) fleet.repair(name)
+  const [, total] = /(\d+) requests have failed/.exec(await until(fleet, 'All nodes have file 3.')) ?? []
+  expect(Number(total)).toBeGreaterThan(failedBefore)
+  fleet.deploy(true)
+  expect(fleet.view.counts.failed).toBe(0)
+})
+
 test('a machine that is repaired too early fetches the faulty file again', async () => {
   const fleet = await opened('file')
   fleet.deploy(true)

@@ -70,7 +70,7 @@ export interface View {
   /** The controller's latest decision, or `null` before the first rollout. */
   readonly step: Step | null
   readonly tokens: readonly Token[]
-  /** The replies since the latest rollout started. */
+  /** The replies since the latest rollout started. One that replaces a faulty version continues that one's counts. */
   readonly counts: ReplyCounts
   /** The time since the last ticket was sold. */
   readonly idleMs: number
@@ -135,10 +135,10 @@ export class Fleet {
 
   /** Starts rolling out the next release or file. A faulty one makes a node crash on every start. */
   deploy(isFaulty: boolean): void {
+    if (!this.#faulty.has(this.#release)) this.#requests.counts = { done: 0, retry: 0, failed: 0 }
     this.#release += 1
     if (isFaulty) this.#faulty.add(this.#release)
     this.#step = { kind: 'wait', id: NAMES[0] ?? '' }
-    this.#requests.counts = { done: 0, retry: 0, failed: 0 }
   }
 
   /** Breaks or repairs a machine. */
