@@ -125,6 +125,17 @@ test('after a switch, the page resumes its first node, cuts a link by a click on
   forgetFailedRequests(complaints)
 })
 
+test('Fill disk is listed in the events, although the node exits at its next write', async () => {
+  const { page, complaints } = await openCluster(() => ['--playground'])
+  await page.getByRole('button', { name: 'Start load' }).click()
+  await expectLoadToProgress(page)
+  await (await selectNode(page, 'a')).getByRole('button', { name: 'Fill disk' }).click() // the page's own node
+  await page.getByText('a has exited').first().waitFor()
+  expect(await page.locator('#events').innerText()).toContain('a has a full disk for five seconds')
+  await page.close()
+  forgetFailedRequests(complaints)
+})
+
 test('the shard map follows the moves to a node that joins', { tags: 'exhaustive' }, async () => {
   const { page, kv } = await openCluster(() => ['--shards=8'])
   await page.getByText('No shard is moving.').waitFor()

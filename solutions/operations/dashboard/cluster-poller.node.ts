@@ -51,6 +51,7 @@ interface NodeHistory {
   readonly processes: readonly KnownProcess[]
 }
 
+export const OVERVIEW_PATH = '/dashboard/cluster'
 const REPORT_PATH = '/dashboard/node'
 const HISTORY_PATH = '/dashboard/remembered'
 
@@ -143,6 +144,15 @@ export class ClusterPoller {
     }
   }
 
+  /** Makes the other nodes poll now, so that their timelines keep this node's events if it exits before their next poll. */
+  async shareEvents(): Promise<void> {
+    await Promise.all(this.#others.map((member) => this.#fetchJson<Overview>(member, OVERVIEW_PATH)))
+  }
+
+  get #others(): readonly ServerId[] {
+    return this.members.filter((member) => member !== this.#options.id)
+  }
+
   async #report(): Promise<Report> {
     const { service, eventLog, measurements, slow, playground } = this.#options
     const connectedTo = this.members.filter((member) => service.others?.transport.reaches(member))
@@ -162,8 +172,9 @@ export class ClusterPoller {
 
   /** Fetches the history from the other nodes and merges it. */
   async #catchUp(): Promise<void> {
-    const others = this.members.filter((member) => member !== this.#options.id)
-    const histories = await Promise.all(others.map((member) => this.#fetchJson<NodeHistory>(member, HISTORY_PATH)))
+    const histories = await Promise.all(
+      this.#others.map((member) => this.#fetchJson<NodeHistory>(member, HISTORY_PATH)),
+    )
     for (const history of histories) {
       if (history === undefined) continue
       this.#hasCaughtUp = true

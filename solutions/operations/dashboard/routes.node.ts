@@ -8,7 +8,7 @@ import { forwardToLeader, withoutForwardedMark } from '#key-value-service/http/p
 import { problem } from '#key-value-service/http/problem'
 import type { Handler, Routes } from '#key-value-service/http/route'
 import { toBinaryString } from '#key-value-service/store/binary-string'
-import type { ClusterPoller, PollerOptions } from '#operations/dashboard/cluster-poller.node'
+import { type ClusterPoller, OVERVIEW_PATH, type PollerOptions } from '#operations/dashboard/cluster-poller.node'
 import { memberOrigins } from '#operations/dashboard/cors-policy'
 import { faultInjectionRoutes } from '#operations/dashboard/fault-injection/routes.node'
 import { dashboardFiles } from '#operations/dashboard/files.node'
@@ -59,7 +59,7 @@ export function dashboardRoutes(options: DashboardOptions, poller: ClusterPoller
   return {
     ...dashboardFiles(() => memberOrigins(options)),
     ...poller.routes,
-    '/dashboard/cluster': { GET: overview },
+    [OVERVIEW_PATH]: { GET: overview },
     '/dashboard/modules': { GET: (_, respond) => respond(json(loadedModules())) },
     ...(listKeys && { '/dashboard/keys/{node}': { GET: keysThrough(options, listKeys) } }),
     '/leadership': { POST: forwardToLeader(leadership) },

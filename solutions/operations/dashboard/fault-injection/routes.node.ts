@@ -47,15 +47,15 @@ export function faultInjectionRoutes(
     }
     // The retry of a forwarded cut finds the node cut off already, and is no second event.
     if (act === 'cut' && from === undefined && playground.network.isCut) return respond(empty(204))
-    const text = act === 'fill' ? injectDiskFull(id, playground, room) : setLinks(id, playground, act === 'cut', from)
-    eventLog.record({ atMs: Date.now(), text })
+    if (act === 'fill') {
+      eventLog.record({ atMs: Date.now(), text: `${id} has a full disk for five seconds` })
+      await poller.shareEvents() // the next write ends this process, and its event log with it
+      playground.fillDisk(room)
+    } else {
+      eventLog.record({ atMs: Date.now(), text: setLinks(id, playground, act === 'cut', from) })
+    }
     respond(empty(204))
   }
-}
-
-function injectDiskFull(id: ServerId, playground: FaultInjector, room: number): string {
-  playground.fillDisk(room)
-  return `${id} has a full disk for five seconds`
 }
 
 /** Cuts or restores this node's links, and returns the event text. Both ends of a link produce the same text. */
