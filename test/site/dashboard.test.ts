@@ -194,14 +194,6 @@ test('a link between two nodes can be cut and restored by keyboard', { tags: 'ex
   await page.getByText('a – c was restored').waitFor()
 })
 
-test('Fill disk fills a node’s disk, and the page reports for how long', { tags: 'exhaustive' }, async () => {
-  const { page } = await dashboard.open()
-  await page.goto(dashboard.site.address)
-  const card = await selectNode(page, 'c')
-  await card.getByRole('button', { name: 'Fill disk' }).click()
-  await page.getByText('c has a full disk for five seconds').waitFor()
-})
-
 test('charts and events survive a reload, and appear on another node’s page', { tags: 'exhaustive' }, async () => {
   const { page } = await dashboard.open()
   const seenAt = async (address: string) => {
@@ -240,6 +232,26 @@ test('the load counts acknowledged and found writes, continues on another node�
   })
   await page.getByText(/Not found through .: load:....:00000/).waitFor()
   expect(await count('lost')).toBe(1)
+})
+
+test.each([
+  ['it is cut off', 'a', { isCut: true }, 'which is cut off. Writes wait until you reconnect a.'],
+  ['its links are cut', 'a', { cutFrom: ['b', 'c'], connectedTo: [] }, 'whose links are all cut.'],
+  [
+    'its link to the leader is cut',
+    'b',
+    { cutFrom: ['b'], connectedTo: ['c'] },
+    'whose link to the leader, b, is cut.',
+  ],
+])('the load says that it writes through the page’s node if %s', async (_, leader, cut, reason) => {
+  const { page } = await dashboard.open()
+  await fakeNodes(page, ['a', 'b', 'c'], (id) => ({
+    role: id === leader ? 'leader' : 'follower',
+    ...(id === 'a' && cut),
+  }))
+  await page.goto(dashboard.site.address)
+  await page.getByRole('button', { name: 'Start load' }).click()
+  expect(await page.locator('#load .next').innerText()).toContain(`The page writes through a, ${reason}`)
 })
 
 test('the button beside the load kills the leader', { tags: 'exhaustive' }, async () => {

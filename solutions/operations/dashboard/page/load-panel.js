@@ -144,16 +144,15 @@ function chooseKillTarget({ nodes, from, leader }) {
 }
 
 /** Returns the suggestion for what to do next. */
-function suggestNextStep(
-  { nodes, sparedMax: toleratedFailures, isPlayground, canPause, engine, hasLeader },
-  load,
-  target,
-) {
+function suggestNextStep(cluster, load, target) {
+  const { nodes, sparedMax: toleratedFailures, isPlayground, canPause, engine, hasLeader } = cluster
   if (load === undefined) {
     const which = target === undefined ? 'a node' : target.leads ? `the leader, ${target.id},` : target.id
     return [`Write small keys, and read them back. Then kill ${which} and see whether any is lost.`]
   }
   if (!load.isWriting) return ['Confirmed writes are read back repeatedly through each node.']
+  const partition = describePartition(cluster)
+  if (partition !== undefined) return [partition]
   const gone = nodes.filter(({ report }) => report === undefined).map(({ id }) => id)
   if (gone.length > 0) {
     const without = `Without ${gone.join(' and ')}, the others`
@@ -170,6 +169,20 @@ function suggestNextStep(
     code(command),
     target.isLocal ? ' in a terminal.' : ' on its machine.',
   ]
+}
+
+/** Says why the writes wait, if a cut separates the page's node from all other nodes, or from a leader. */
+function describePartition({ nodes, links, from }) {
+  const ownLinks = links.filter(({ ends }) => ends.includes(from))
+  if (ownLinks.length === 0) return undefined
+  const stateOf = (id) => nodes.find((node) => node.id === id).state
+  const through = `The page writes through ${from}`
+  if (stateOf(from) === 'cut') return `${through}, which is cut off. Writes wait until you reconnect ${from}.`
+  const cut = ownLinks.filter(({ state }) => state === 'cut')
+  if (cut.length === ownLinks.length) return `${through}, whose links are all cut. Writes wait until you restore them.`
+  const leader = cut.flatMap(({ ends }) => ends).find((id) => id !== from && stateOf(id) === 'leader')
+  if (leader === undefined) return undefined
+  return `${through}, whose link to the leader, ${leader}, is cut. Writes wait until you restore it.`
 }
 
 function describeWait(load) {
