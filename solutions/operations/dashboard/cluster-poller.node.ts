@@ -51,6 +51,7 @@ interface NodeHistory {
   readonly processes: readonly KnownProcess[]
 }
 
+/** A `GET` of this path makes a node poll, and returns its `Overview`. */
 export const OVERVIEW_PATH = '/dashboard/cluster'
 const REPORT_PATH = '/dashboard/node'
 const HISTORY_PATH = '/dashboard/remembered'
