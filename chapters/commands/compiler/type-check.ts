@@ -9,6 +9,7 @@ import pc from 'picocolors'
 import { AwakeTimer } from '#sim/awake-time.node'
 import type { TypeCheck, TypeDiagnostic } from '../exercise-runner/report.ts'
 import { readText } from '../files/text-file.ts'
+import { type Files, writeFiles } from '../minikv/folder.ts'
 import { explainTypeError } from './explain-type-error.ts'
 
 const TIMEOUT_MS = 60_000
@@ -19,6 +20,8 @@ const SETUP_ERROR = /^(?:.*\.json\(\d+,\d+\): )?error TS\d+: (.*)/m
 /** What to check. All paths are relative to the folder that has `tsconfig.json`. */
 export interface TypeCheckOptions {
   readonly files: readonly string[]
+  /** Texts to check in place of their files, by path. They can import no package and no `#` name. */
+  readonly texts?: Files | undefined
   /** A pattern for the beginning of the paths whose errors count. */
   readonly own: string
   /** The conditions for the `imports` table. */
@@ -39,7 +42,7 @@ export async function typeCheck(root: string, options: TypeCheckOptions): Promis
     const output = await compile(root, options)
     const [, setupError] = SETUP_ERROR.exec(output) ?? []
     if (setupError !== undefined) throw new Error(setupError)
-    return { errors: [...output.matchAll(diagnostic)].map((match) => diagnosticOf(root, match)) }
+    return { errors: [...output.matchAll(diagnostic)].map((match) => diagnosticOf(root, options, match)) }
   } catch (error) {
     return { errors: [], unavailable: (error instanceof Error ? error.message : String(error)).split('\n', 1).join('') }
   }
@@ -62,24 +65,30 @@ export function renderTypes({ errors, unavailable }: TypeCheck = { errors: [] })
   return [...lines, ...(omitted > 0 ? [rest] : [])].join('\n')
 }
 
-function diagnosticOf(root: string, [, file = '', line, column, message = '']: RegExpMatchArray): TypeDiagnostic {
-  const source = readText(join(root, file)).split('\n')[Number(line) - 1] ?? ''
+function diagnosticOf(root: string, { texts }: TypeCheckOptions, match: RegExpMatchArray): TypeDiagnostic {
+  const [, file = '', line, column, message = ''] = match
+  const source = (texts?.get(file) ?? readText(join(root, file))).split('\n')[Number(line) - 1] ?? ''
   return { file, line: Number(line), column: Number(column), message: explainTypeError(message), source: source.trim() }
 }
 
 /** Runs the compiler with the project's options, and returns its output. */
 async function compile(root: string, options: TypeCheckOptions): Promise<string> {
-  const { files, conditions = [], compiler = 'typescript-7', signal } = options
+  const { files, texts, conditions = [], compiler = 'typescript-7', signal } = options
   const program = join(packageFolder(root, compiler), 'bin/tsc')
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'types-'))
+  if (texts !== undefined) writeFiles(folder.path, texts)
   const config = {
     extends: join(root, 'tsconfig.json'),
-    compilerOptions: { customConditions: conditions, typeRoots: [dirname(packageFolder(root, '@types/node'))] },
-    files: files.map((file) => join(root, file)),
+    compilerOptions: {
+      customConditions: conditions,
+      typeRoots: [dirname(packageFolder(root, '@types/node'))],
+      ...(texts && { rootDirs: [folder.path, root] }),
+    },
+    files: files.map((file) => join(texts ? folder.path : root, file)),
     include: [],
   }
-  using folder = mkdtempDisposableSync(join(tmpdir(), 'types-'))
   writeFileSync(join(folder.path, 'tsconfig.json'), JSON.stringify(config))
-  return await new Promise((resolve, reject) => {
+  const output = await new Promise<string>((resolve, reject) => {
     const threads = compiler === 'typescript-7' ? ['--singleThreaded'] : []
     const args = [program, '--project', folder.path, '--pretty', 'false', ...threads]
     const settings = { cwd: root, signal, env: { ...process.env, NODE_OPTIONS: '' } }
@@ -91,6 +100,8 @@ async function compile(root: string, options: TypeCheckOptions): Promise<string>
     })
     const timer = new AwakeTimer(TIMEOUT_MS, () => child.kill())
   })
+  // A message may name a module by its absolute path, in quotes.
+  return output.replaceAll(RegExp(`(?<=['"])${RegExp.escape(folder.path.replaceAll('\\', '/'))}/`, 'g'), '')
 }
 
 function packageFolder(root: string, name: string): string {

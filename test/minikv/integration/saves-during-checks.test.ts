@@ -1,9 +1,10 @@
 /** minikv's results belong to the texts that ran, whenever the reader saves. */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { Workers } from '#minikv-checks/check.node'
 import { Playground } from '#minikv-checks/playground.node'
+import { root as book } from '../../../chapters/commands/files/root.ts'
 import { check, MissedSaveError, recheck } from '../../../chapters/commands/minikv/checking/check.ts'
 import { runRequest } from '../../../chapters/commands/minikv/checking/playground.ts'
 import { watch } from '../../../chapters/commands/minikv/checking/watch.ts'
@@ -101,6 +102,21 @@ test('a stub is reported as unwritten, although its file is empty during the run
   }
   await checkBetween(root, begin, () => undo())
   expect(readResult(root, STEP)?.checks.some(({ failure }) => failure?.isUnwritten)).toBe(true)
+})
+
+test('the stored type errors are those of the texts that ran', async () => {
+  const root = await solvedReader()
+  symlinkSync(join(book, 'node_modules'), join(root, 'node_modules'), 'junction')
+  cpSync(join(book, 'tsconfig.json'), join(root, 'tsconfig.json'))
+  const mistake = "export const whole: number = await import('./store.ts')"
+  change(root, 'ready.ts', `export const isReady = true\n${mistake}\n`)
+  let undo = () => {}
+  const begin = () => {
+    undo = change(root, 'ready.ts', '')
+  }
+  await checkBetween(root, begin, () => undo())
+  const message = expect.stringContaining(`import("${MINE}/store`)
+  expect(readResult(root, STEP)?.typeErrors).toMatchObject([{ file: `${MINE}/ready.ts`, source: mistake, message }])
 })
 
 test('a recheck runs the texts that it has read', async () => {

@@ -148,11 +148,13 @@ function printEnding(verdict: Verdict, subject: Subject, options: PrintOptions, 
 /** Returns the type errors of the program in `folder`. */
 export async function checkTypes(
   { folder }: Pick<Subject, 'folder'>,
-  { root, compiler, signal }: PrintOptions,
+  { root, compiler, signal, snapshot }: PrintOptions,
 ): Promise<TypeCheck> {
-  const files = [`${folder}/main.ts`, `${folder}/channel.ts`].filter((file) => existsSync(join(root, file)))
+  const texts = snapshot && new Map([...snapshot.texts].map(([name, text]) => [`${folder}/${name}`, text]))
+  const exists = (file: string) => texts?.has(file) ?? existsSync(join(root, file))
+  const files = [`${folder}/main.ts`, `${folder}/channel.ts`].filter(exists)
   if (files.length === 0) return { errors: [] }
-  return typeCheck(root, { files, own: `${folder}/`, signal, ...(compiler && { compiler }) })
+  return typeCheck(root, { files, texts, own: `${folder}/`, signal, ...(compiler && { compiler }) })
 }
 
 function colored(text: string): string {

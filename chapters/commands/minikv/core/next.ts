@@ -161,9 +161,10 @@ async function findFailure(
   const folders = { folder: join(root, MINE), replayFolder: join(root, '.data/replays') }
   const keepsWorkers = workers !== undefined
   const { checkTypes } = await import('../checking/check-once.ts')
-  const types = checkTypes({ folder: MINE }, { root, signal })
+  const snapshot = snapshotOf(sources)
+  const types = checkTypes({ folder: MINE }, { root, signal, snapshot })
   const checked = await checkStep(
-    { ...folders, snapshot: snapshotOf(sources), step, only: true, ...checkOptionsOf(position), keepsWorkers, signal },
+    { ...folders, snapshot, step, only: true, ...checkOptionsOf(position), keepsWorkers, signal },
     workers,
   ).finally(() => types)
   // A syntax error would be reported twice.
