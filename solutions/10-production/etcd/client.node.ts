@@ -232,7 +232,7 @@ export class EtcdClient {
     }
   }
 
-  /** Must directly precede a request, or grpc-js could send that request over a new connection that nobody has checked. */
+  /** Must directly precede a request, or grpc-js could send that request over a new, unchecked connection. */
   #requireUsable({ signal }: Link): void {
     this.#guard?.throwIfLost()
     signal.throwIfAborted()

@@ -1,7 +1,7 @@
 /**
  * Watches etcd and reports every change to the listener in revision order, regardless of which client made the change.
  * After a lost connection, the watch resumes where it stopped. If etcd has compacted the missed changes, or if a
- * backup was restored, the listener is told to resynchronize.
+ * backup was restored, the listener must resynchronize.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Revision } from '#key-value-service/operation'
