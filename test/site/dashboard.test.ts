@@ -235,14 +235,9 @@ test('the load counts acknowledged and found writes, continues on another nodeâ€
 })
 
 test.each([
-  ['it is cut off', 'a', { isCut: true }, 'which is cut off. Writes wait until you reconnect a.'],
+  ['it is cut off', 'a', { isCut: true }, 'which is cut off, so the load waits.'],
   ['its links are cut', 'a', { cutFrom: ['b', 'c'], connectedTo: [] }, 'whose links are all cut.'],
-  [
-    'its link to the leader is cut',
-    'b',
-    { cutFrom: ['b'], connectedTo: ['c'] },
-    'whose link to the leader, b, is cut.',
-  ],
+  ['its link to the leader is cut', 'b', { cutFrom: ['b'], connectedTo: ['c'] }, 'whose link to the leader is cut.'],
 ])('the load says that it writes through the pageâ€™s node if %s', async (_, leader, cut, reason) => {
   const { page } = await dashboard.open()
   await fakeNodes(page, ['a', 'b', 'c'], (id) => ({

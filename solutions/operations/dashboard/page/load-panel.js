@@ -177,12 +177,11 @@ function describePartition({ nodes, links, from }) {
   if (ownLinks.length === 0) return undefined
   const stateOf = (id) => nodes.find((node) => node.id === id).state
   const through = `The page writes through ${from}`
-  if (stateOf(from) === 'cut') return `${through}, which is cut off. Writes wait until you reconnect ${from}.`
+  if (stateOf(from) === 'cut') return `${through}, which is cut off, so the load waits.`
   const cut = ownLinks.filter(({ state }) => state === 'cut')
-  if (cut.length === ownLinks.length) return `${through}, whose links are all cut. Writes wait until you restore them.`
-  const leader = cut.flatMap(({ ends }) => ends).find((id) => id !== from && stateOf(id) === 'leader')
-  if (leader === undefined) return undefined
-  return `${through}, whose link to the leader, ${leader}, is cut. Writes wait until you restore it.`
+  if (cut.length === ownLinks.length) return `${through}, whose links are all cut.`
+  const isCutFromLeader = cut.some(({ ends }) => ends.some((id) => id !== from && stateOf(id) === 'leader'))
+  return isCutFromLeader ? `${through}, whose link to the leader is cut.` : undefined
 }
 
 function describeWait(load) {
