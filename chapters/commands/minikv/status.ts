@@ -108,7 +108,7 @@ function listFiles(root: string, state: ReaderState): readonly string[] {
   if (tasks.length === 0) return ['none, because there is nothing to write here']
   return tasks.map((task) => {
     const { file, line } = placeOfTask(task, sources.get(task.file) ?? '')
-    if (isUnwritten(root, state, task)) return `${MINE}/${file}:${line} (not written yet)`
+    if (isUnwritten(state, task)) return `${MINE}/${file}:${line} (not written yet)`
     return `${MINE}/${file}:${line}${task === blamed ? ` (task ${task.checkpoint} fails)` : ''}`
   })
 }

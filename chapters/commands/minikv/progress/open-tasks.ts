@@ -1,11 +1,9 @@
 /** Finds the tasks that are unwritten or failing, for a reader who writes the core. It runs no checks. */
-import { join } from 'node:path'
 import { stubsOf } from '#minikv-checks/contracts/sources.node'
 import type { CheckReport } from '#minikv-checks/report'
 import type { Task } from '#minikv-checks/tasks/task'
 import { tasksOf } from '#minikv-checks/tasks/tasks'
 import { recordOf, type Step, spanOf } from '../find-step.ts'
-import { MINE } from '../folder.ts'
 import { CHECKPOINTS } from '../steps.ts'
 import { isSameCode } from './bare-code.ts'
 import { readResult } from './results.ts'
@@ -20,7 +18,7 @@ export function tasksToHelpWith(root: string, state: ReaderState, checkpoint: St
   const failingFile = recordOf(state.records, checkpoint)?.blamedFile
   const task =
     taskBlamedByResults(root, state, checkpoint) ??
-    tasks.find((each) => each.file === failingFile || isUnwritten(root, state, each))
+    tasks.find((each) => each.file === failingFile || isUnwritten(state, each))
   return task === undefined ? tasks : [task]
 }
 
@@ -31,10 +29,10 @@ export function blamedTask(checks: readonly CheckReport[]): Task | undefined {
 }
 
 /** Whether the task still has a stub. One that only changes functions has none, and is unwritten until its file changes. */
-export function isUnwritten(root: string, { position, sources }: ReaderState, task: Task): boolean {
+export function isUnwritten({ position, sources }: ReaderState, task: Task): boolean {
   const atStart = task.checkpoint === position?.checkpoint.id ? position.atStart[task.file] : undefined
   const isUntouched = atStart !== undefined && isSameCode(sources.get(task.file), atStart)
-  return isUntouched || stubsOf(join(root, MINE), task).length > 0
+  return isUntouched || stubsOf(sources.get(task.file) ?? '', task).length > 0
 }
 
 /** The reader may have checked an earlier checkpoint by its name, so those results count too. */
