@@ -136,6 +136,17 @@ test('h and l leave a run alone, and the hint stays below the failing reports of
   expect(output).not.toContain('Hint')
 })
 
+test('a failure and the hint below it fit in 80 × 24', async () => {
+  const root = withPages(await readerAt('1b.1'))
+  const { press } = watchInTerminal(root)
+  await press('h', /place: .*Hint for task 1b\.1.*q quit\n$/s)
+  output = ''
+  edit(root, 'channel.ts', () => 'export class Channel { async send() {}; async receive() { return [] } }\n')
+  await waitForOutput(/rerun: .*q quit\n$/s)
+  const screen = output.split('\n').slice(-24).join('\n')
+  expect(screen).toMatch(/^✗ .*\nInput: .*\nActual: .*\nExpected: .*\nrerun: .*\nHint for task 1b\.1/ms)
+})
+
 test('a reader who writes everything has the keys h, l, r and q, and sees no hint unasked', async () => {
   const root = withPages(startedAt('1a'))
   edit(root, 'main.ts', (text) => `${text}export const mine = 1\n`)

@@ -14,7 +14,15 @@ import { announceDebugger, DEBUG_FLAGS, inspectPortOf } from '../../terminal/ins
 import { rowsOf, terminalScreen } from '../../terminal/screen.ts'
 import { wrap } from '../../terminal/wrap.ts'
 import type { Step } from '../find-step.ts'
-import { formatDiagnosis, formatEnding, formatOutput, formatPass, type Subject, type Verdict } from './print.ts'
+import {
+  formatDiagnosis,
+  formatEnding,
+  formatEndingAboveHint,
+  formatOutput,
+  formatPass,
+  type Subject,
+  type Verdict,
+} from './print.ts'
 
 /** The rows that a demonstration takes below the report. */
 const HARM_ROWS = 6
@@ -137,7 +145,10 @@ function printEnding(verdict: Verdict, subject: Subject, options: PrintOptions, 
   const screen = process.stdout.isTTY && seed === undefined ? { columns, rows: rows - reserved } : undefined
   const output = verdict.checks.flatMap((check) => (check.state === 'failed' ? formatOutput(check) : []))
   for (const text of output) console.log(text)
-  const ending = formatEnding(verdict, subject, screen, isPartial(options))
+  const ending =
+    screen && hints.length > 0
+      ? formatEndingAboveHint(verdict, subject, screen)
+      : formatEnding(verdict, subject, screen, isPartial(options))
   const isBegun = diagnosis !== undefined && output.length === 0 && ending.startsWith(`${diagnosis}\n`)
   if (isBegun) console.log(ending.slice(diagnosis.length + 1))
   else console.log(`\n${verdict.passed ? pc.green(ending) : colored(ending)}`)

@@ -4,7 +4,7 @@ import { type CheckReport, isCheckOf, rerunFlags, type StepReport } from '#minik
 import { capitalLabelOf, labelOf } from '#minikv-checks/step-order'
 import type { TypeDiagnostic } from '../../exercise-runner/report.ts'
 import { forShell } from '../../terminal/for-shell.ts'
-import { fitOnScreen, type Screen } from '../../terminal/screen.ts'
+import { fitOnScreen, rowsOf, type Screen } from '../../terminal/screen.ts'
 import { adviceWithoutSite, type Site } from '../../terminal/site-address.ts'
 import { wrap } from '../../terminal/wrap.ts'
 
@@ -34,6 +34,7 @@ const COLUMNS = 80
 const OUTPUT_LINES_MAX = 5
 /** The room that a failure's name and its 16 lines leave on a screen of 24, with the prompt. */
 const FOOTER_LINES = 5
+const GAP = '    … the rerun command prints every line'
 
 /** Returns a failed check's name and message, in 80 columns. The pages quote this text. */
 export function formatFailure({ name, failure }: Pick<CheckReport, 'name' | 'failure'>): string {
@@ -80,10 +81,9 @@ export function formatEnding(report: Verdict, subject: Subject, screen?: Screen,
     const partial = `${capitalLabelOf(report.step)} passes this partial run: ${count(report.checks.length, 'check')}.`
     return [isPartial ? partial : formatSuccess(report), ...types].join('\n')
   }
-  const { place, replayFile, isUnwritten, isLoadError, text = '' } = failed.failure ?? {}
-  const id = failed.checkpoint ?? failed.step
+  const { replayFile, isUnwritten, text = '' } = failed.failure ?? {}
   const { site } = subject
-  const where = place === undefined ? [] : [`place:  ${subject.folder}/${place.file}:${place.line}`]
+  const where = formatPlace(failed, subject)
   if (isUnwritten) {
     const task = text
       .trimEnd()
@@ -97,7 +97,7 @@ export function formatEnding(report: Verdict, subject: Subject, screen?: Screen,
     ...where,
     ...(site && replayFile ? [`watch:  ${site.origin}/run/${basename(replayFile, '.jsonl')}`] : []),
     ...(site === undefined ? [] : adviceWithoutSite(site, LESSON.exec(text)?.[1] ?? DEBUGGING)),
-    `rerun:  ${forShell(subject.command(id, isLoadError ? '' : rerunFlags(failed.failure)))}`,
+    formatRerun(failed, subject),
   ]
   const footer = [...(lines.length < FOOTER_LINES ? [''] : []), ...lines].join('\n')
   const [head = '', ...body] = formatFailure(failed)
@@ -107,11 +107,27 @@ export function formatEnding(report: Verdict, subject: Subject, screen?: Screen,
   // A direct check's finding says what to change, so only the lines after it are cut.
   const { finding } = failed.failure ?? {}
   const kept = finding && text.startsWith(finding) ? body.indexOf('') + 1 + finding.split('\n').length : 0
-  return fitOnScreen(
-    screen,
-    [[head, ...body.slice(0, kept)].join('\n'), body.slice(kept), footer],
-    '    … the rerun command prints every line',
+  return fitOnScreen(screen, [[head, ...body.slice(0, kept)].join('\n'), body.slice(kept), footer], GAP)
+}
+
+/**
+ * Returns the end of a report that shares the `screen` with a hint. If the whole doesn't fit, a failure keeps what went
+ * wrong, its place and its command, and loses its reasons and its links.
+ */
+export function formatEndingAboveHint(report: Verdict, subject: Subject, screen: Screen): string {
+  const whole = formatEnding(report, subject)
+  const failed = report.checks.find(({ state }) => state === 'failed')
+  if (failed === undefined || failed.failure?.isUnwritten || rowsOf(whole, screen) <= screen.rows) return whole
+  const footer = [...remindOfTypeErrors(report), ...formatPlace(failed, subject), formatRerun(failed, subject)].join(
+    '\n',
   )
+  const { finding, text = '' } = failed.failure ?? {}
+  if (finding && text.startsWith(finding))
+    return `${formatFailure({ name: failed.name, failure: { text: finding.replace(/\nWhy: .*/s, '') } })}\n${footer}`
+  const [head = '', ...body] = formatFailure(failed)
+    .split('\n')
+    .map((line) => withAddress(line, subject.site))
+  return fitOnScreen(screen, [head, body, footer], GAP)
 }
 
 /** Returns the summary of an earlier step's check that fails while the current step does too. */
@@ -126,6 +142,14 @@ export function formatRegression({ name, step, checkpoint = step, failure }: Che
 /** Returns the lines that name the check which stops the checkpoint after those that pass. */
 export function formatObstacle({ name, step, checkpoint = step }: CheckReport): string {
   return wrap(`${capitalLabelOf(checkpoint)} does not pass yet. It stops at this check:\n  ${name}`, COLUMNS)
+}
+
+function formatPlace({ failure }: CheckReport, { folder }: Subject): readonly string[] {
+  return failure?.place === undefined ? [] : [`place:  ${folder}/${failure.place.file}:${failure.place.line}`]
+}
+
+function formatRerun({ step, checkpoint = step, failure }: CheckReport, subject: Subject): string {
+  return `rerun:  ${forShell(subject.command(checkpoint, failure?.isLoadError ? '' : rerunFlags(failure)))}`
 }
 
 /** Completes the link to the lesson, of which a check knows only the path. The longest leave no room for `Read`. */
