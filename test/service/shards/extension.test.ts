@@ -14,7 +14,11 @@ function fakeReplica(...members: readonly string[]) {
   const store = new PromptService()
   return {
     ...{ read: store.read.bind(store), query: store.query.bind(store), update: store.update.bind(store) },
-    ...{ members, status: { leader: members[0] }, room: { isClosed: false } },
+    ...{
+      members,
+      status: { leader: members[0], storage: [{ usedBytes: 0, quotaBytes: 0 }] },
+      room: { isClosed: false },
+    },
     ...{ start: vi.fn(), stop: vi.fn(), handOver: vi.fn() },
   }
 }
