@@ -118,7 +118,8 @@ function ownImportsOnly(files: ProgramFiles): Esbuild.Plugin {
         if (isBuiltin(path)) return { namespace: 'node', path: path.replace(/^node:/, '') }
         const imported = resolve(resolveDir, path)
         if (path.startsWith('.') && imported.startsWith(join(files.folder, '/'))) {
-          const found = files.resolve(imported)
+          const namesFolder = /(?:^|\/)\.{0,2}$/.test(path) // such as './log/' or '..'
+          const found = files.resolve(namesFolder ? join(imported, 'index') : imported)
           return found === undefined ? undefined : { path: found }
         }
         const text = `it imports "${path}". minikv may import only Node's built-in modules, such as "node:fs", and the files in its own folder, such as "./store.ts"`

@@ -119,6 +119,19 @@ test('the stored type errors are those of the texts that ran', async () => {
   expect(readResult(root, STEP)?.typeErrors).toMatchObject([{ file: `${MINE}/ready.ts`, source: mistake, message }])
 })
 
+test("an import of a folder leads to its index, although a file has the folder's name", async () => {
+  const root = await solvedReader()
+  writeFiles(
+    join(root, MINE),
+    new Map([
+      ['ready.ts', "export { isReady } from './ready/'"],
+      ['ready/index.ts', "export { isReady } from './flag.ts'\nexport const YES = true"],
+      ['ready/flag.ts', "import { YES } from '.'\nexport const isReady = () => YES"],
+    ]),
+  )
+  expect(await check(root, { step: findStep(STEP), isOurs: false, skipsHarm: true, signal, workers })).toBe(true)
+})
+
 test('a recheck runs the texts that it has read', async () => {
   const root = await solvedReader()
   const passed = recheck(root, signal)
