@@ -16,11 +16,12 @@ const TIMEOUT_MS = 60_000
 const SHOWN_MAX = 8
 /** An error that has no location, or is in a configuration file. The compiler then skips the type check. */
 const SETUP_ERROR = /^(?:.*\.json\(\d+,\d+\): )?error TS\d+: (.*)/m
+const UNRESOLVED_NAME = /error TS2307: Cannot find module '(?!\.)/
 
 /** What to check. All paths are relative to the folder that has `tsconfig.json`. */
 export interface TypeCheckOptions {
   readonly files: readonly string[]
-  /** Texts to check in place of their files, by path. They can import no package and no `#` name. */
+  /** Texts to check in place of their files, by path. If they import a package or a `#` name, the files are checked. */
   readonly texts?: Files | undefined
   /** A pattern for the beginning of the paths whose errors count. */
   readonly own: string
@@ -40,6 +41,8 @@ export async function typeCheck(root: string, options: TypeCheckOptions): Promis
   )
   try {
     const output = await compile(root, options)
+    // The copy of the texts is outside the project, where only relative imports resolve.
+    if (options.texts && UNRESOLVED_NAME.test(output)) return await typeCheck(root, { ...options, texts: undefined })
     const [, setupError] = SETUP_ERROR.exec(output) ?? []
     if (setupError !== undefined) throw new Error(setupError)
     return { errors: [...output.matchAll(diagnostic)].map((match) => diagnosticOf(root, options, match)) }

@@ -119,6 +119,22 @@ test('the stored type errors are those of the texts that ran', async () => {
   expect(readResult(root, STEP)?.typeErrors).toMatchObject([{ file: `${MINE}/ready.ts`, source: mistake, message }])
 })
 
+test("a type that is imported by one of the book's names is no type error", async () => {
+  const root = await solvedReader()
+  symlinkSync(join(book, 'node_modules'), join(root, 'node_modules'), 'junction')
+  cpSync(join(book, 'tsconfig.json'), join(root, 'tsconfig.json'))
+  writeFiles(
+    root,
+    new Map([
+      ['package.json', JSON.stringify({ type: 'module', imports: { '#flag': './flag.ts' } })],
+      ['flag.ts', 'export type Flag = boolean'],
+      [`${MINE}/ready.ts`, "import type { Flag } from '#flag'\nexport const isReady: Flag = true"],
+    ]),
+  )
+  await check(root, { step: findStep(STEP), isOurs: false, signal, workers })
+  expect(readResult(root, STEP)?.typeErrors).toEqual([])
+})
+
 test("an import of a folder leads to its index, although a file has the folder's name", async () => {
   const root = await solvedReader()
   writeFiles(
