@@ -4,7 +4,7 @@
  */
 const PREFIX = `quorum unfinished run ${import.meta.env.BASE_URL} `
 
-/** `name` is a challenge's name or an exercise's number. */
+/** `name` is a challenge's name, an exercise's number or an example's storage key. */
 export function wasUnfinished(name: string): boolean {
   try {
     return localStorage.getItem(PREFIX + name) !== null

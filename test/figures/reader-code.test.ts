@@ -1,9 +1,10 @@
 /** Tests that a figure that runs the reader's code leaks no worker when it is unmounted. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { createRenderer, shallowRef } from 'vue'
+import { shallowRef } from 'vue'
 import { initialLiveState } from '../../.vitepress/dev-server/state.ts'
 import { type LatestRun, useRun } from '../../.vitepress/theme/figures/reader-code/use-run.ts'
 import { type Live, liveKey } from '../../.vitepress/theme/live.ts'
+import { createApp } from './blank-renderer.ts'
 
 const path = '../../.vitepress/theme/figures/reader-code/own-code.ts'
 const workers = new Set<object>()
@@ -28,20 +29,6 @@ beforeEach(() => {
 afterEach(() => {
   vi.doUnmock(path)
   workers.clear()
-})
-
-/** A renderer that draws nothing, because these tests only mount and unmount. */
-const { createApp } = createRenderer<object, object>({
-  createElement: () => ({}),
-  createText: () => ({}),
-  createComment: () => ({}),
-  insert() {},
-  remove() {},
-  patchProp() {},
-  setText() {},
-  setElementText() {},
-  parentNode: () => null,
-  nextSibling: () => null,
 })
 
 function openFigure() {

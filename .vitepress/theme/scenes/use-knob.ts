@@ -1,6 +1,7 @@
 /** Reads and writes a slider's number in its example's edits. The slider keeps no number of its own. */
-import { onMounted, ref, watch } from 'vue'
+import { onBeforeUnmount, onMounted, ref, watch } from 'vue'
 import { type Edits, wasOpen } from '../examples/scratch.ts'
+import { markUnfinished, wasUnfinished } from '../unfinished-run.ts'
 import type { SceneLink } from './link.ts'
 import type { OwnRuns } from './own-runs.ts'
 import type { Knob, Recording } from './script.ts'
@@ -25,6 +26,7 @@ export function useKnob({ pattern }: Knob, { recording, link, runs, storageKey }
   const numberIn = (edits: Edits) => pattern.exec(edits[file] ?? source)?.[2]
   const original = numberIn({})
   const isMounted = ref(false)
+  const hasCrashed = useCrashMark(link, storageKey)
 
   function write(literal: string): void {
     const { [file]: latest = source, ...others } = link.edits
@@ -34,7 +36,7 @@ export function useKnob({ pattern }: Knob, { recording, link, runs, storageKey }
 
   /** Whether the slider has another number than the film, and no editor is open or reopening that could run it. */
   function needsRun(): boolean {
-    if (!isMounted.value || original === undefined) return false
+    if (!isMounted.value || original === undefined || hasCrashed()) return false
     if (link.isRunning || link.editor !== undefined || wasOpen(storageKey)) return false
     const number = numberIn(link.edits)
     return number !== undefined && number !== numberIn(link.run?.edits ?? {})
@@ -54,4 +56,19 @@ export function useKnob({ pattern }: Knob, { recording, link, runs, storageKey }
       if (original !== undefined) write(original)
     },
   }
+}
+
+/** Marks each run of the example. Returns a function that says whether the current edits have crashed the tab. */
+function useCrashMark(link: SceneLink, storageKey: string): () => boolean {
+  const mounted = new AbortController()
+  const mark = (isRunning: boolean) => markUnfinished(storageKey, isRunning)
+  let crashedEdits: Edits | undefined
+  watch(() => link.isRunning === true, mark, { flush: 'sync' })
+  onMounted(() => {
+    if (wasUnfinished(storageKey)) crashedEdits = link.edits
+    // A tab that crashes fires no event.
+    addEventListener('pagehide', () => link.isRunning && mark(false), { signal: mounted.signal })
+  })
+  onBeforeUnmount(() => mounted.abort())
+  return () => link.edits === crashedEdits
 }
