@@ -14,6 +14,7 @@ export const TESTED_ELSEWHERE: Readonly<Record<string, Readonly<Record<string, s
   'test/tooling/integration/minikv-command.test.ts': {
     'npm run minikv': 'start(COMMAND)',
     'npm run minikv run': "[...COMMAND, 'run'",
+    'npm run minikv hint': "['hint', /^You have no task yet",
     'npm run learn': "'chapters/commands/learn.ts'",
     'npm install': "npm('install'", // in the exported project, like the next
     'npm test': "npm('test'",
