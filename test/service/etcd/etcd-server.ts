@@ -14,6 +14,9 @@ import { freePort } from '../cluster-command.ts'
 /** The reason for skipping a test that needs etcd. */
 export const NO_ETCD = 'etcd is not on the PATH, so nothing was tested: install etcd-server'
 
+/** Flags that give separate servers the same IDs, as etcd's defaults do. A single member never calls this URL. */
+export const ALIKE = ['--initial-advertise-peer-urls=http://127.0.0.1:1', '--initial-cluster=m0=http://127.0.0.1:1']
+
 /** These timeouts elect a leader within a second, even on a busy machine. */
 const TIMES = ['--heartbeat-interval=50', '--election-timeout=500']
 

@@ -1,4 +1,4 @@
-/** A TCP proxy that can drop responses while it still delivers requests, and can cut connections, and can switch servers. */
+/** A TCP proxy that can drop responses while it still delivers requests, and can cut connections or switch servers. */
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import type { Address } from '#networking/transport'

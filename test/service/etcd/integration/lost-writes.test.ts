@@ -6,7 +6,7 @@ import { RealClock } from '#message-passing/clock.node'
 import type { Address } from '#networking/transport'
 import { EtcdNode } from '#production/etcd/etcd-node.node'
 import { increment, set } from '../../../07-key-value-service/fixtures/store-fixture.ts'
-import { EtcdServers, NO_ETCD } from '../etcd-server.ts'
+import { ALIKE, EtcdServers, NO_ETCD } from '../etcd-server.ts'
 import { FaultProxy } from '../fault-proxy.ts'
 
 async function open(addresses: readonly Address[]) {
@@ -15,9 +15,6 @@ async function open(addresses: readonly Address[]) {
   onTestFinished(stop)
   return { service, update: (update: Update) => new Promise<Outcome>((settle) => service.update(update, settle)) }
 }
-
-/** Flags that give separate servers the same IDs, as etcd's defaults do. A single member never calls this URL. */
-const ALIKE = ['--initial-advertise-peer-urls=http://127.0.0.1:1', '--initial-cluster=m0=http://127.0.0.1:1']
 
 test('no write reaches the empty etcd to which a proxy switches', async (context) => {
   await using own = await EtcdServers.start(1, ALIKE)
