@@ -84,7 +84,7 @@ test('the functions that are not simulated fail with ENOSYS, and permissions are
       async () => fs.symlinkSync('x', '/data/y'),
       async () => fs.cpSync(import.meta.filename, '/data/y'),
       async () => fs.mkdtempDisposableSync('/data/'),
-      ...('mkstempSync' in fs ? [async () => Object(fs).mkstempSync('/data/')] : []), // Node 26.10 lacks it
+      ...('mkstempSync' in fs ? [async () => Object(fs).mkstempSync('/data/')] : []), // missing in early Node 26
       async () => fs.globSync('/data/*'),
       async () => fs.openAsBlob('/data/x'),
       async () => (await fs.promises.open('/data/x')).readableWebStream(),

@@ -3,7 +3,7 @@ import type { Plugin } from 'vite'
 import type { Exercise } from '../contents/exercises.ts'
 import { filesNamedBy } from '../progress/work-files.ts'
 
-/** Loads the texts, which are by Vite's absolute paths. */
+/** Loads the texts, which are keyed by Vite's absolute paths. */
 export function loadSubstitutes(texts: ReadonlyMap<string, string>): Plugin {
   return { name: 'substitutes', enforce: 'pre', load: (id) => texts.get(id) }
 }

@@ -63,7 +63,7 @@ const spoken = computed(() => {
   return [summary.value, [`${scenario.title}.`, reason, ...calls.map((call) => `${call}.`)].join(' ')]
 })
 
-/** Scrolls to the replay's caption, as far as the summary stays in view. A phone has no room for both. */
+/** Scrolls to the replay's caption, but keeps the summary in view. A phone has no room for both. */
 function revealResults(): void {
   controls.value?.closest('figure')?.querySelector('.figure-sentence')?.scrollIntoView({ block: 'nearest' })
   controls.value?.scrollIntoView({ block: 'nearest' })
