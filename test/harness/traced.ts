@@ -62,6 +62,7 @@ export function traced<A extends readonly unknown[], T extends object>(
   type: new (...args: A) => T,
   ...args: NoInfer<A>
 ): T {
+  if (type === undefined) throw new TypeError('undefined is not a constructor') // the reader's class lacks `export`
   traceSetup(name, `${name} = new ${type.name}(${args.map(show).join(', ')})`)
   return traceCalls(name, new type(...args))
 }

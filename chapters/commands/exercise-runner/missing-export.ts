@@ -8,6 +8,8 @@
 const DECLARATION =
   /^([ \t]*export +(?:default +)?)?(?:async +|abstract +)?(?:function[ *]+|(?:class|const|let|var) +)([\w$]+)/gm
 const EXPORT_LIST = /^[ \t]*export *(?:const +)?\{([^}]*)\}/gm
+/** The error of a check's helper that was given the class as a value, and so doesn't know its name. */
+const UNNAMED_CLASS = 'undefined is not a constructor'
 
 export interface MissingExport {
   readonly name: string
@@ -36,8 +38,9 @@ export function findMissingExports(text: string, expected: readonly string[], er
   return expected
     .filter((name) => !exported.includes(name))
     .flatMap((name): readonly MissingExport[] => {
-      const wasCalled = name === called
       const declaration = text.matchAll(DECLARATION).find(([, , declared]) => declared === name)
+      const isClass = /\bclass /.test(declaration?.[0] ?? '')
+      const wasCalled = name === called || (isClass && error.includes(UNNAMED_CLASS))
       if (declaration === undefined) return wasCalled ? [{ name, wasCalled }] : []
       return [{ name, wasCalled, line: text.slice(0, declaration.index).split('\n').length }]
     })
