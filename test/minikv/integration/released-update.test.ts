@@ -21,7 +21,7 @@ import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../harness/windows.ts'
 import { packagesOf, sharedRelease } from '../../released/checkout.ts'
 import { environmentWith, oldNode } from '../../released/old-node.ts'
-import { CORE_RELEASES, commitOf, LAST_RELEASE } from '../../released/releases.ts'
+import { CORE_RELEASES, commitOf } from '../../released/releases.ts'
 import { edit, progressOf, readFolder } from '../core-reader.ts'
 
 const env = { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1', FORCE_COLOR: undefined, INIT_CWD: undefined }
@@ -39,13 +39,14 @@ function install(root: string, packages: string = join(book, 'node_modules')): v
     symlinkSync(join(packages, name), join(root, 'node_modules', name))
 }
 
-/** The last release's packages also run the releases before it. */
+/** The packages of 0.19.0, the last release for Node 20, also run the releases before it. */
 function cloneOf(commit: string): string {
   const root = temporaryFolder('released-update')
   onTestFinished(() => rmSync(root, { recursive: true }))
   run(root, 'git', 'clone', '--quiet', '--shared', '--no-checkout', book, '.')
   run(root, 'git', 'checkout', '--quiet', '-b', 'reader', commit)
-  install(root, packagesOf(LAST_RELEASE))
+  const age = (release: string) => CORE_RELEASES.findIndex((each) => each.commit === release)
+  install(root, packagesOf(age(commit) < age(commitOf('0.19.0')) ? commit : commitOf('0.19.0')))
   return root
 }
 
