@@ -10,13 +10,16 @@ import { FOR_WRITING_EVERYTHING, findHintFolds, findTaskHint, sectionOf } from '
 import { readText } from '../files/text-file.ts'
 import { describeFirstTask } from '../progress/route-advice.ts'
 import { plainText } from '../terminal/plain-text.ts'
-import { terminalScreen } from '../terminal/screen.ts'
+import { rowsOf, terminalScreen } from '../terminal/screen.ts'
 import { invitationToRead } from '../terminal/site-address.ts'
 import { wrap } from '../terminal/wrap.ts'
 import { checkpointsOf, findStep, pathOf, type Step } from './find-step.ts'
 import { blamedTask, tasksToHelpWith } from './progress/open-tasks.ts'
 import { isCore, type Position, tasksIn } from './progress/position.ts'
 import type { ReaderState } from './progress/state.ts'
+
+/** The rows that a shortened failure needs, with the watcher's line of keys. */
+const FAILURE_ROWS = 12
 
 /** A hint, as plain text. */
 export interface Hint {
@@ -61,8 +64,15 @@ export function hintsBelow(report: StepReport, hints: readonly Hint[]): readonly
   return hints.filter(({ checkpoint, task }) => (task && blamed ? task === blamed : checkpoints.includes(checkpoint)))
 }
 
+/** Formats the hints for repetition below a failure. Returns none if they would push it off the screen. */
+export function formatRepeatedHints(hints: readonly Hint[]): readonly string[] {
+  const texts = formatHints(hints)
+  const screen = terminalScreen()
+  return rowsOf(texts.join('\n\n'), screen) + FAILURE_ROWS <= screen.rows ? texts : []
+}
+
 /** Returns each hint below its title, wrapped. */
-export function formatHints(hints: readonly Hint[]): readonly string[] {
+function formatHints(hints: readonly Hint[]): readonly string[] {
   return hints.map(({ title, text }) => wrap(`${pc.bold(title)}\n${text}`, terminalScreen().columns))
 }
 

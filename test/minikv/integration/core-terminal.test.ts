@@ -147,6 +147,16 @@ test('a failure and the hint below it fit in 80 × 24', async () => {
   expect(screen).toMatch(/^✗ .*\nInput: .*\nActual: .*\nExpected: .*\nrerun: .*\nHint for task 1b\.1/ms)
 })
 
+test('hints that would leave no room for a failure are not repeated below it', async () => {
+  const root = withPages(startedAt('7e'))
+  const { press } = watchInTerminal(root)
+  await press('h', /Hint 3 for step 7e.*q quit\n$/s)
+  output = ''
+  edit(root, 'main.ts', (text) => `${text}let = = 1\n`)
+  await waitForOutput(/✗.*q quit\n$/s)
+  expect(output.split('\n').slice(-24).join('\n')).toMatch(/^✗ .*Unexpected "="/ms)
+})
+
 test('a reader who writes everything has the keys h, l, r and q, and sees no hint unasked', async () => {
   const root = withPages(startedAt('1a'))
   edit(root, 'main.ts', (text) => `${text}export const mine = 1\n`)
