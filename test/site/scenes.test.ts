@@ -145,6 +145,22 @@ test.each([
   expect(await codeOf(await openExample(page, 'kept-order-1')).innerText()).toContain('MACHINES_NEEDED = 1')
 })
 
+test('after a crash, the slider has the number of the recording that the scene shows', async () => {
+  const scene = await open({ path: '/05-raft/', example: 'kept-order' }, { reducedMotion: 'reduce' })
+  const page = scene.page()
+  await page.evaluate(() => {
+    Storage.prototype.removeItem = () => {} // leaves the mark of an unfinished run, as a crash does
+  })
+  await scene.locator('.scene-knob input').fill('0')
+  await scene.getByText('drawn from your edit').waitFor()
+  await page.reload()
+  await findScene(page, 'kept-order')
+  expect([await numberOf(scene), await scene.getByText('drawn from your edit').count()]).toEqual(['2', 0])
+  await scene.locator('.scene-knob input').fill('2')
+  await scene.getByText('drawn from your edit').waitFor()
+  expect(await numberOf(scene)).toBe('3')
+})
+
 test('a slider follows a typed number, which the scene draws once the editor is closed', async () => {
   const scene = await open({ path: '/05-raft/', example: 'kept-order' }, { reducedMotion: 'reduce' })
   const example = await openExample(scene.page(), 'kept-order-1')

@@ -18,6 +18,8 @@ export interface KnobControl {
   set(literal: string): void
   /** Writes the original number, however the current one was set. Other edits are kept. */
   reset(): void
+  /** Whether the current edits have crashed the tab, so that the scene doesn't run them by itself. */
+  hasCrashed(): boolean
 }
 
 /** Also keeps the film at the slider's number while the editor is closed. */
@@ -55,6 +57,7 @@ export function useKnob({ pattern }: Knob, { recording, link, runs, storageKey }
     reset() {
       if (original !== undefined) write(original)
     },
+    hasCrashed,
   }
 }
 
