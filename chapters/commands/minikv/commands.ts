@@ -78,7 +78,8 @@ async function main([command, ...args]: readonly string[]): Promise<number> {
     }
     case 'solve': {
       const { solve } = await import('./core/solve.ts')
-      console.log(wrap(solve(root, word('one file')).join('\n')))
+      const file = word('one file')
+      console.log(wrap((file === undefined ? solve(root) : solve(root, file)).join('\n')))
       console.log('Read it, and then run npm run minikv check, which says what is next')
       return 0
     }

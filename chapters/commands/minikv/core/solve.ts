@@ -1,4 +1,4 @@
-/** Replaces one of the reader's files with our version. It prints nothing, because the site uses it too. */
+/** Replaces some of the reader's files with our versions. It prints nothing, because the site uses it too. */
 
 import { capitalLabelOf, labelOf } from '#minikv-checks/step-order'
 import type { Task } from '#minikv-checks/tasks/task'
@@ -14,8 +14,8 @@ import { ChangeSet } from './change-set.ts'
 import { withLock } from './lock.ts'
 import { stubOf } from './stub.ts'
 
-/** Backs up the named file, or those of the current tasks, and writes ours. Returns the sentences for the reader. */
-export function solve(root: string, named?: string): readonly string[] {
+/** Backs up the named files, or those of the current tasks, and writes ours. Returns the sentences for the reader. */
+export function solve(root: string, ...named: readonly string[]): readonly string[] {
   return withLock(root, () => {
     const state = requireState(root)
     const position = requirePosition(root, state)
@@ -24,7 +24,7 @@ export function solve(root: string, named?: string): readonly string[] {
       throw new Error(
         `${capitalLabelOf(checkpoint.id)} is yours to design. To see our code, run npm run minikv compare`,
       )
-    const files = chooseFiles(position, named)
+    const files = named.length === 0 ? chooseFiles(position) : named.flatMap((name) => chooseFiles(position, name))
     const changes = new ChangeSet(root)
     const ours = [...programAfter(root, checkpoint.id)].filter(([file]) => files.includes(file))
     const lines = ours.flatMap(([file, text]) => {
@@ -57,7 +57,7 @@ export function restore(root: string, file: string): readonly string[] {
   })
 }
 
-function chooseFiles(position: Position, named: string | undefined): readonly string[] {
+function chooseFiles(position: Position, named?: string): readonly string[] {
   const { checkpoint } = position
   const own = [...new Set(tasksIn(position).map(({ file }) => file))]
   const name = named?.split(/[\\/]/).at(-1)

@@ -5,7 +5,9 @@ import type { Task } from '#minikv-checks/tasks/task'
 import { tasksOf } from '#minikv-checks/tasks/tasks'
 import { recordOf, type Step, spanOf } from '../find-step.ts'
 import { CHECKPOINTS } from '../steps.ts'
+import { programAfter } from '../versions/program.ts'
 import { isSameCode } from './bare-code.ts'
+import { isCore, tasksIn } from './position.ts'
 import { readResult } from './results.ts'
 import type { ReaderState } from './state.ts'
 
@@ -20,6 +22,14 @@ export function tasksToHelpWith(root: string, state: ReaderState, checkpoint: St
     taskBlamedByResults(root, state, checkpoint) ??
     tasks.find((each) => each.file === failingFile || isUnwritten(state, each))
   return task === undefined ? tasks : [task]
+}
+
+/** Returns the reader's files whose code differs from ours at their position, in the order of their first tasks. */
+export function filesUnlikeOurs(root: string, { position, sources }: ReaderState): readonly string[] {
+  if (position === undefined || !isCore(position)) return []
+  const ours = programAfter(root, position.checkpoint.id)
+  const files = new Set(tasksIn(position).map(({ file }) => file))
+  return [...files].filter((file) => !isSameCode(sources.get(file), ours.get(file)))
 }
 
 /** Returns the task that a failure among these checks blames. */
