@@ -35,11 +35,11 @@ test('the editor loads when Tab reaches its place, and can undo without a furthe
   expect(await page.locator('.cm-content').textContent()).not.toContain('regretted')
 })
 
-test('a task of minikv has its hint, its solution and its commands, and no editor', async () => {
+test('a task of minikv has its hints, its solution and its commands, and no editor', async () => {
   const { page } = await book.open()
   await page.goto(`${book.site.address}/05-raft/minikv-election.html`)
   const folds = await page.locator('.minikv-task[data-step="5a.4"] summary').allTextContents()
-  expect(folds).toEqual(['Hint', 'Solution'])
+  expect(folds).toEqual(['Hint 1: where to look', 'Hint 2: what to do', 'Solution'])
   expect(await page.locator('.prose').innerText()).toMatch(
     /minikv solve.*minikv next 5a\.4\s+npm run minikv check 5a\.4/s,
   )

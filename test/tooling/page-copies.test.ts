@@ -17,8 +17,10 @@ import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 const OUTPUT = '```text golden 01-message-passing/overrun.txt 1\n```\n'
 const CODE = '```ts signatures #message-passing/channel Channel.trySend\n```\n'
-const HINT = '<details><summary>Hint</summary>\n\n> A hint that is a block quote.\n\nMore.\n\n</details>'
-const TASK = `::: task 2b record.ts\n${HINT}\n:::\n`
+const HINTS = ['Hint 1: where to look', 'Hint 2: what to do']
+  .map((title) => `<details><summary>${title}</summary>\n\n> A hint that is a block quote.\n\nMore.\n\n</details>`)
+  .join('\n\n')
+const TASK = `::: task 2b record.ts\n${HINTS}\n:::\n`
 const PAGE = `# Title\n\n${OUTPUT}\nProse.\n\n${CODE}\n${TASK}`
 
 function folderWith(pages: Record<string, string | Buffer>) {

@@ -9,7 +9,7 @@ export const TASK_WITH_COPY = /^(:{3,} *task +(\S+) +(\S+) *\n)(?:> \*\*You writ
 /** Matches a fold with the title *If you write everything*. */
 export const FOR_WRITING_EVERYTHING = /^(:{3,}) details If you write everything(?:: [^\n]+)?$.*?^\1$/gms
 
-const TASK_HINT = /^<details><summary>Hint<\/summary>\n\n(.+)\n\n<\/details>$/ms
+const TASK_HINT = /^<details><summary>(Hint\b[^\n]*)<\/summary>\n\n(.*?)^<\/details>$/gms
 const HINT_FOLD = /^::: details (Hint\b[^\n]*)\n(.*?)^:::$/gms
 
 /** The text on a checkpoint begins with its heading. One without a heading has only a fold, whose title names it. */
@@ -22,20 +22,24 @@ export interface HintFold {
   readonly markdown: string
 }
 
-/** Returns the hint in the content of a task's container, or `undefined` if it has no folded one. */
-export function hintInTask(content: string): string | undefined {
-  return TASK_HINT.exec(content)?.[1]?.trim() || undefined
+/** Returns the folded hints in the content of a task's container, in order. */
+export function hintsInTask(content: string): readonly HintFold[] {
+  return foldsMatching(TASK_HINT, content)
 }
 
-/** Returns the Markdown of a task's hint, or `undefined` if the page doesn't have it. */
-export function findTaskHint(page: string, checkpoint: string, file: string): string | undefined {
+/** Returns a task's hints, in order, or none if the page doesn't have the task. */
+export function findTaskHints(page: string, checkpoint: string, file: string): readonly HintFold[] {
   const task = page.matchAll(TASK_CONTAINER).find(([, , id, name]) => id === checkpoint && name === file)
-  return hintInTask(task?.[4] ?? '')
+  return hintsInTask(task?.[4] ?? '')
 }
 
 /** Returns the `::: details Hint` folds, in order. */
 export function findHintFolds(page: string): readonly HintFold[] {
-  return Array.from(page.matchAll(HINT_FOLD), ([, title = '', text = '']) => ({
+  return foldsMatching(HINT_FOLD, page)
+}
+
+function foldsMatching(fold: RegExp, markdown: string): readonly HintFold[] {
+  return Array.from(markdown.matchAll(fold), ([, title = '', text = '']) => ({
     title: title.trim(),
     markdown: text.trim(),
   }))

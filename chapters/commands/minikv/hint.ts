@@ -6,7 +6,7 @@ import type { StepReport } from '#minikv-checks/report'
 import { capitalLabelOf, isBefore, labelOf } from '#minikv-checks/step-order'
 import type { Task } from '#minikv-checks/tasks/task'
 import { tasksOf } from '#minikv-checks/tasks/tasks'
-import { FOR_WRITING_EVERYTHING, findHintFolds, findTaskHint, sectionOf } from '../contents/page-hints.ts'
+import { FOR_WRITING_EVERYTHING, findHintFolds, findTaskHints, sectionOf } from '../contents/page-hints.ts'
 import { readText } from '../files/text-file.ts'
 import { describeFirstTask } from '../progress/route-advice.ts'
 import { plainText } from '../terminal/plain-text.ts'
@@ -89,7 +89,7 @@ function hintsForCore(root: string, step: Step, tasks: readonly Task[]): readonl
     const page = readPage(root, checkpoint)
     const own = tasks.filter((task) => task.checkpoint === checkpoint.id)
     const ofTasks = own.flatMap((task): readonly Hint[] => {
-      const markdown = findTaskHint(page, task.checkpoint, task.file)
+      const markdown = findTaskHints(page, task.checkpoint, task.file).at(-1)?.markdown
       const title = `Hint for task ${task.checkpoint}, ${task.file} (${task.names.join(', ')})`
       return markdown === undefined ? [] : [{ checkpoint, task, title, text: plainText(markdown) }]
     })
