@@ -50,8 +50,9 @@ function parseRun(body: string): RecordedRun | undefined {
   const isVerdict = (each: Partial<LevelVerdict>): boolean =>
     Number.isInteger(each.level) && typeof each.isPassed === 'boolean'
   try {
-    const { text, verdicts } = JSON.parse(body)
-    return typeof text === 'string' && verdicts.every(isVerdict) ? { text, verdicts } : undefined
+    const { text, helpers = {}, verdicts } = JSON.parse(body)
+    const hasTexts = [text, ...Object.values(helpers)].every((each) => typeof each === 'string')
+    return hasTexts && verdicts.every(isVerdict) ? { text, helpers, verdicts } : undefined
   } catch {
     return undefined
   }

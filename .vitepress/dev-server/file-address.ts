@@ -45,5 +45,7 @@ export const progressAddress = '/@progress/'
 /** The verdicts on the reader's file for a challenge. */
 export interface RecordedRun {
   readonly text: string
+  /** The texts that the run loaded for that file's imports, by their paths from the root. */
+  readonly helpers: Readonly<Record<string, string>>
   readonly verdicts: readonly LevelVerdict[]
 }

@@ -7,7 +7,8 @@ import { testInSimulator } from './challenge/simulated.ts'
 import { CommandLineError, runMain } from './command-line.ts'
 import { root } from './files/root.ts'
 import { withLineFeeds } from './files/text-file.ts'
-import { fingerprintOf, readProgress, textsOf } from './progress/progress.ts'
+import { readProgress, textsOf } from './progress/progress.ts'
+import { isChallengeStale } from './progress/record-challenge.ts'
 import { isPristine } from './reader-files/fingerprint.ts'
 import { starterOf } from './reader-files/starters.ts'
 import { forShell } from './terminal/for-shell.ts'
@@ -45,7 +46,7 @@ function list(): string {
   const lines = CHALLENGES.map(({ name, levels }) => {
     const text = withLineFeeds(textsOf(root, [starterOf(name).mine]).join(''))
     const recorded = progress[name]
-    const isChecked = recorded !== undefined && (recorded.files ?? fingerprintOf([text])) === fingerprintOf([text])
+    const isChecked = recorded !== undefined && !isChallengeStale(root, name, recorded)
     const passed = `${isChecked ? recorded.passed : 0} of ${levels.length} levels passed`
     return `  ${name.padEnd(16)} ${isChecked || isPristine(text) ? passed : 'your latest edit has not been tested yet'}`
   })

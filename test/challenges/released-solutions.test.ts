@@ -14,8 +14,8 @@ test("a solution may read the frames of an error's stack", async () => {
 
 test('a challenge that gets a new level stays passed until a level fails or the code changes', () => {
   const first = [{ level: 1, isPassed: true }]
-  const solved = withVerdicts(undefined, 'code', 1, first)
-  expect(withVerdicts(solved, 'code', 2, first).state).toBe('passed')
-  expect(withVerdicts(solved, 'code', 2, [{ level: 2, isPassed: false }]).state).toBe('failed')
-  expect(withVerdicts(solved, 'other code', 2, first).state).toBe('failed')
+  const solved = withVerdicts(undefined, { files: 'code' }, 1, first)
+  expect(withVerdicts(solved, { files: 'code' }, 2, first).state).toBe('passed')
+  expect(withVerdicts(solved, { files: 'code' }, 2, [{ level: 2, isPassed: false }]).state).toBe('failed')
+  expect(withVerdicts(solved, { files: 'other code' }, 2, first).state).toBe('failed')
 })

@@ -11,15 +11,16 @@ import type { Live } from '../live.ts'
 export async function recordVerdicts(
   live: Live,
   { name, levels }: ChallengeSummary,
-  { path, text, verdicts, isStarter }: RecordedRun & { readonly path: string; readonly isStarter: boolean },
+  { path, text, helpers, verdicts, isStarter }: RecordedRun & { readonly path: string; readonly isStarter: boolean },
 ): Promise<string> {
   if (import.meta.hot) {
-    return fetch(progressAddress + name, { method: 'POST', body: JSON.stringify({ text, verdicts }) }).then(
+    return fetch(progressAddress + name, { method: 'POST', body: JSON.stringify({ text, helpers, verdicts }) }).then(
       (response) => response.text(),
       () => 'The dev server is not running, so this result was not saved. Run npm start again.',
     )
   }
-  const outcome = withVerdicts(live.state.value.progress[name], fingerprintOf([text]), levels.length, verdicts)
+  const checked = { files: fingerprintOf([text]) } // a published site has no helper files
+  const outcome = withVerdicts(live.state.value.progress[name], checked, levels.length, verdicts)
   const files = new BrowserFiles(import.meta.env.BASE_URL, () => '')
   await recordOutcome(live, files, name, isStarter ? undefined : outcome, new Map([[path, text]]))
   return ''

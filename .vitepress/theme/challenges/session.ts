@@ -2,7 +2,9 @@
 import { shallowReactive, shallowRef } from 'vue'
 import { errorMessage } from '#message-passing/error-message'
 import type { ChallengeSummary } from '../../challenges.ts'
+import type { Texts } from '../checks/messages.ts'
 import type { Draft } from '../editor/draft.ts'
+import { fingerprintOf } from '../editor/fingerprint.ts'
 import type { Live } from '../live.ts'
 import { markUnfinished, wasUnfinished } from '../unfinished-run.ts'
 import { type Attempt, type DesignResult, measureDesigns, runAttempt, verdictsOf } from './attempt.ts'
@@ -32,6 +34,8 @@ export class ChallengeSession {
   readonly #challenge: ChallengeSummary
   readonly #live: Live
   #current: AbortController | undefined
+  /** The fingerprint of the texts that `attempt` belongs to. */
+  #attempted: string | undefined
 
   constructor(challenge: ChallengeSummary, live: Live) {
     this.#challenge = challenge
@@ -48,13 +52,13 @@ export class ChallengeSession {
       if (before === undefined) return
       this.stop()
       this.attempt.value = undefined
-      void this.#record(code, { outcomes: [] })
+      void this.#record(code, new Map(), { outcomes: [] })
     } else if (before === undefined && wasUnfinished(this.#challenge.name)) this.warning.value = CRASHED
     else void this.run()
   }
 
-  /** Runs the levels that follow these outcomes, and aborts the previous run. */
-  async run(outcomes: readonly LevelOutcome[] = []): Promise<void> {
+  /** Runs the levels that follow these outcomes, or all levels if a file has changed. Aborts the previous run. */
+  async run(earlier: readonly LevelOutcome[] = []): Promise<void> {
     const code = this.code.value
     if (code === undefined) return
     this.stop()
@@ -68,11 +72,15 @@ export class ChallengeSession {
     try {
       markUnfinished(this.#challenge.name, true)
       const texts = await withImportedFiles(code.path, code.text, readBeside)
+      signal.throwIfAborted()
+      const fingerprint = fingerprintOf(texts.values())
+      const outcomes = fingerprint === this.#attempted ? earlier : []
+      this.#attempted = fingerprint
       const attempt = await runAttempt(this.#challenge, texts, { outcomes, signal, onChange })
       signal.throwIfAborted()
       markUnfinished(this.#challenge.name, false)
       onChange(attempt)
-      await this.#record(code, attempt)
+      await this.#record(code, texts, attempt)
       await this.#measureDesigns(attempt, signal)
     } catch (error) {
       if (!signal.aborted) throw error
@@ -88,8 +96,10 @@ export class ChallengeSession {
     if (this.attempt.value?.running !== undefined) this.attempt.value = { outcomes: this.attempt.value.outcomes }
   }
 
-  async #record(code: Code, attempt: Attempt): Promise<void> {
-    this.warning.value = await recordVerdicts(this.#live, this.#challenge, { ...code, verdicts: verdictsOf(attempt) })
+  async #record(code: Code, texts: Texts, attempt: Attempt): Promise<void> {
+    const helpers = Object.fromEntries([...texts].filter(([path]) => path !== code.path))
+    const run = { ...code, helpers, verdicts: verdictsOf(attempt) }
+    this.warning.value = await recordVerdicts(this.#live, this.#challenge, run)
   }
 
   /** The simulation is deterministic, so each level is measured once per visit. The last is the one on show. */

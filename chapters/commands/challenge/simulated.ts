@@ -72,7 +72,8 @@ export async function testInSimulator(challenge: Challenge, flags: Flags, cwd: s
   const path = flags.file === undefined ? mine : resolve(cwd, flags.file)
   const solution: Solution = { name, path, texts: {} }
   const program = await loadFile(name, path, solution.texts)
-  const text = solution.texts[path] ?? ''
+  const { [path]: text = '', ...imported } = solution.texts
+  const helpers = Object.fromEntries(Object.entries(imported).map(([file, source]) => [fromRoot(file), source]))
   const subject = {
     challenge,
     program,
@@ -88,7 +89,7 @@ export async function testInSimulator(challenge: Challenge, flags: Flags, cwd: s
     for (const level of chosen) {
       const passedSearch = background.results.get(level)
       verdicts.push(await testLevel(subject, level, { seed, seeds, search, passedSearch, shrinks: allPassed() }))
-      if (path === mine && isWhole) recordChallenge(root, { name, levelCount: levels.length, text, verdicts })
+      if (path === mine && isWhole) recordChallenge(root, { name, levelCount: levels.length, text, helpers, verdicts })
     }
   } finally {
     background.stop()
@@ -96,6 +97,10 @@ export async function testInSimulator(challenge: Challenge, flags: Flags, cwd: s
   const further = thoroughMs === undefined ? undefined : await searchFurther(subject, solution, verdicts, thoroughMs)
   printLines(endingOf(verdicts, further))
   return allPassed() && further?.isPassed !== false
+}
+
+function fromRoot(file: string): string {
+  return relative(root, file).replaceAll('\\', '/')
 }
 
 function withSearch(challenge: Challenge, levels: readonly number[]): readonly number[] {

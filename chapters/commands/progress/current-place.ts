@@ -6,9 +6,10 @@ import { starterOf } from '../reader-files/starters.ts'
 import type { FolderFacts } from './current-work.ts'
 import { readFacts } from './facts.ts'
 import { type CurrentWork, type Destination, formatPlace, stateOf } from './place.ts'
+import { isChallengeStale } from './record-challenge.ts'
 import { CONCLUSION, LESSONS, stopAtLesson } from './route.ts'
 import { standingOf, unfinishedFrom } from './standing.ts'
-import { fingerprintsOf, isUnchecked } from './work-files.ts'
+import { isUnchecked } from './work-files.ts'
 
 /** Returns the current work and what to do next, or `undefined` if the reader has begun nothing. */
 export async function describePlace(root: string, exercises: readonly Exercise[]): Promise<string | undefined> {
@@ -54,7 +55,7 @@ async function describeChallenge(root: string, { history, progress }: FolderFact
   if (latest === undefined) return undefined
   const { mine } = starterOf(latest.name)
   const record = progress[latest.name]
-  const isStale = record?.files !== undefined && record.files !== fingerprintsOf(root, [mine]).files
+  const isStale = isChallengeStale(root, latest.name, record)
   const work = { name: `challenge ${latest.name}`, title: latest.title, files: [mine] }
   const names = CHALLENGES.map(({ name }) => name)
   const [unfinished] = unfinishedFrom(names, latest.name, progress)

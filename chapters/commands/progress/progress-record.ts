@@ -23,6 +23,9 @@ export interface ExerciseProgress {
   readonly levels?: readonly number[]
 }
 
+/** Identifies the code that a run has checked. */
+export type Fingerprints = Pick<ExerciseProgress, 'files' | 'helpers'>
+
 /** The last outcome of everything that was checked, by exercise number or challenge name. The latest run comes last. */
 export type Progress = Readonly<Record<string, ExerciseProgress>>
 

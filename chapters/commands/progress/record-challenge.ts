@@ -3,8 +3,11 @@
 import { withLineFeeds } from '../files/text-file.ts'
 import { isPristine } from '../reader-files/fingerprint.ts'
 import { starterOf } from '../reader-files/starters.ts'
+import type { Texts } from '../reader-files/version-folder.ts'
 import { type LevelVerdict, withVerdicts } from './level-progress.ts'
-import { fingerprintOf, forgetProgress, readProgress, storeOutcome } from './progress.ts'
+import { forgetProgress, readProgress, storeOutcome } from './progress.ts'
+import type { ExerciseProgress, Fingerprints } from './progress-record.ts'
+import { fingerprintsIn, isOfOtherCode, readWithImports } from './work-files.ts'
 
 /** A run of some or all levels of a challenge, with all of their seeds. */
 export interface ChallengeRun {
@@ -13,15 +16,34 @@ export interface ChallengeRun {
   readonly levelCount: number
   /** The text of the reader's file when the run started. */
   readonly text: string
+  /** The texts that the run loaded for that file's imports, by their paths from the root. */
+  readonly helpers?: Texts | undefined
   /** Empty if the file could not be loaded. */
   readonly verdicts: readonly LevelVerdict[]
 }
 
-/** Records a run. Levels that passed earlier with the same text stay passed. An unedited starter gets no record. */
+/** Records a run. Levels that passed earlier with the same texts stay passed. An unedited starter gets no record. */
 export function recordChallenge(root: string, run: ChallengeRun, warn: (message: string) => void = console.warn): void {
   const text = withLineFeeds(run.text)
   if (isPristine(text)) return forgetProgress(root, run.name, warn)
   const before = readProgress(root, warn)[run.name]
-  const outcome = withVerdicts(before, fingerprintOf([text]), run.levelCount, run.verdicts)
-  storeOutcome(root, run.name, outcome, warn, { texts: { [starterOf(run.name).mine]: text } })
+  const { mine } = starterOf(run.name)
+  const checked = fingerprintsOfChallenge(root, mine, { ...run.helpers, [mine]: text })
+  const outcome = withVerdicts(before, checked, run.levelCount, run.verdicts)
+  storeOutcome(root, run.name, outcome, warn, { texts: { [mine]: text } })
+}
+
+/** Whether the challenge's file, or a file that it imports, has changed since the record's run. */
+export function isChallengeStale(root: string, name: string, record: ExerciseProgress | undefined): boolean {
+  return record !== undefined && isOfOtherCode(record, fingerprintsOfChallenge(root, starterOf(name).mine))
+}
+
+/**
+ * `loaded` has the texts that ran. A file that only provides types is never loaded, so it comes from the disk. A run
+ * gets its texts without a byte-order mark, so the fingerprints ignore one.
+ */
+function fingerprintsOfChallenge(root: string, mine: string, loaded: Texts = {}): Fingerprints {
+  const contents = readWithImports(root, [mine], loaded)
+  const plain = Array.from(contents, ([file, bytes = '']) => [file, Buffer.from(withLineFeeds(`${bytes}`))] as const)
+  return fingerprintsIn(new Map(plain), [mine])
 }

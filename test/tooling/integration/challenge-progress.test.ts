@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { summarizeChallenges } from '../../../.vitepress/challenges.ts'
 import { progressMiddleware } from '../../../.vitepress/dev-server/challenge-progress.ts'
-import { type Progress, readProgress } from '../../../chapters/commands/progress/progress.ts'
+import { fingerprintOf, type Progress, readProgress } from '../../../chapters/commands/progress/progress.ts'
 import { VersionFolder } from '../../../chapters/commands/reader-files/version-folder.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 
@@ -32,6 +32,12 @@ test('the verdicts on the levels that exist are recorded', async () => {
   expect(await post('echo', run)).toMatchObject([200, { echo: { state: 'failed', passed: 1, levels: [1] } }])
 })
 
+test('the record has the fingerprint of the helper that the page ran', async () => {
+  const helpers = { 'chapters/challenges/reply.ts': '// as it ran' }
+  const body = JSON.stringify({ text: "import './reply.ts'", helpers, verdicts: [] })
+  expect(await post('echo', body)).toMatchObject([200, { echo: { helpers: fingerprintOf(['// as it ran']) } }])
+})
+
 test('a text that passes all levels is kept as an earlier version', async () => {
   const root = temporaryFolder('progress')
   const verdicts = Array.from({ length: 20 }, (_, index) => ({ level: index + 1, isPassed: true }))
@@ -46,6 +52,7 @@ test.each([
   ['from another origin', 'echo', run, 'http://book.example', 403],
   ['for an exercise', '1.1', run, undefined, 404],
   ['that is not JSON', 'echo', '{', undefined, 400],
+  ['with a malformed helper', 'echo', '{"text":"","helpers":{"a.ts":1},"verdicts":[]}', undefined, 400],
   ['with a malformed verdict', 'echo', '{"text":"","verdicts":[null]}', undefined, 400],
 ])('a request %s records nothing', async (_, name, body, origin, status) => {
   expect(await post(name, body, origin)).toEqual([status, {}])
