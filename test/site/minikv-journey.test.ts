@@ -75,6 +75,7 @@ test('a reader repeats a task, compares their attempt with ours, takes ours and 
   await replaceText(page, attempt)
   await press(page, 'Compare with ours')
   await difference.waitFor()
+  expect(await page.locator('.cm-deletedLine', { hasText: 'This file is yours' }).count()).toBe(0)
   expect(await violations(page, { within: '.minikv-workspace' })).toEqual([])
 
   await press(page, 'Use our solution')

@@ -111,6 +111,20 @@ describe('a comparison', () => {
     expect(stripVTControlCharacters(compareWithOurs(root, findStep('1b')))).toContain('@@ your line 1\n- mine()\n')
   })
 
+  test('shows only the changed line of a reformatted file, as the reader has it', () => {
+    const ours = Object.fromEntries(programAfter(book, '1b'))
+    const compareWith = (main: readonly string[]) =>
+      stripVTControlCharacters(compareWithOurs(copyWith({ ...ours, 'main.ts': main.join('\n') }), findStep('1b')))
+    const lines = `// This file is yours.\n${ours['main.ts']}`
+      .replace(/^ +/gm, '$&$&')
+      .replace(/^(import .*)'(.*)'$/gm, '$1"$2";')
+      .split('\n')
+    expect(compareWith(lines)).toContain('is the same.')
+    const text = compareWith(lines.toSpliced(-1, 0, 'mine("a");'))
+    expect(text.match(/^[-+].*/gm)).toEqual(['- mine("a");'])
+    expect(text).toContain(`@@ your line ${lines.length - 1}\n  ${lines.at(-2)}\n`)
+  })
+
   test('shows a control character in the reader’s code as text', () => {
     const main = `${programAfter(book, '1b').get('main.ts')}clear('\u001b[2J')\n`
     expect(compareWithOurs(copyWith({ 'main.ts': main }), findStep('1b'))).toContain("clear('\\x1b[2J')")

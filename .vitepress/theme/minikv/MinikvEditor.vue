@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** Opens the editor on the reader's files of minikv. The given files open read-only. */
 import { computed, onBeforeUnmount, ref, useTemplateRef, watch } from 'vue'
+import { inFormatOf } from '../../../chapters/commands/minikv/versions/reformat.ts'
 import type { CoreState } from '../../dev-server/minikv-state.ts'
 import type { StubFile } from '../../stub-files.ts'
 import { diskFiles } from '../editor/disk-files.ts'
@@ -68,7 +69,7 @@ async function compareWithOurs(): Promise<void> {
   const draft = editor.value?.draft()
   if (draft === undefined) return
   const text = await minikv.fetchOurs(core.checkpoint, draft.path.slice(FOLDER.length))
-  if (editor.value?.draft() === draft) editor.value.compare({ name: 'ours', text })
+  if (editor.value?.draft() === draft) editor.value.compare({ name: 'ours', text: inFormatOf(draft.text, text) })
 }
 
 /** Shows a file, and runs a command that replaces it, as one step of the undo history. */

@@ -12,6 +12,7 @@ import { entriesOf, hasOnly, MINE, readSources, writeFiles } from '../folder.ts'
 import { type DiffLine, diffLines, hunksOf } from './diff.ts'
 import { adviceForEarlierRelease } from './earlier-release.ts'
 import { newReadersProgramAfter, programAfter, programBefore } from './program.ts'
+import { inFormatOf } from './reformat.ts'
 
 const COLUMNS = 80
 
@@ -31,7 +32,9 @@ export function compareWithOurs(root: string, step: Step): string {
   const diffs = [...ours].flatMap(([name, whole]) => {
     const text = mine.get(name)
     if (text === undefined || text === whole || text === required.get(name)) return []
-    return [{ name, lines: smallerOf(diffLines(text, whole), diffLines(text, required.get(name) ?? '')) }]
+    const diffTo = (other: string) => diffLines(text, inFormatOf(text, other))
+    const lines = smallerOf(diffTo(whole), diffTo(required.get(name) ?? ''))
+    return lines.every(({ kind }) => kind === 'same') ? [] : [{ name, lines }]
   })
   const alike = diffs.filter(({ lines }) => isAlike(lines))
   const changes = alike.flatMap(({ name, lines }) => [pc.bold(name), ...hunksOf(lines).flatMap(formatHunk), ''])
