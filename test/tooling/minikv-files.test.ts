@@ -8,8 +8,8 @@ import { backupNames } from '../../chapters/commands/minikv/backups/backups.ts'
 import { resume } from '../../chapters/commands/minikv/backups/resume.ts'
 import { startAt } from '../../chapters/commands/minikv/backups/start.ts'
 import { formatEnding } from '../../chapters/commands/minikv/checking/print.ts'
-import { checkpointsOf, findStep, LAST_STEP, progressKeyOf } from '../../chapters/commands/minikv/find-step.ts'
-import { MINE, OURS, readSources, writeFiles } from '../../chapters/commands/minikv/folder.ts'
+import { checkpointsOf, findStep, progressKeyOf } from '../../chapters/commands/minikv/find-step.ts'
+import { MINE, readSources, writeFiles } from '../../chapters/commands/minikv/folder.ts'
 import {
   currentStep,
   fingerprintOfMine,
@@ -130,6 +130,13 @@ describe('a comparison', () => {
     expect(compareWithOurs(copyWith({ 'main.ts': main }), findStep('1b'))).toContain("clear('\\x1b[2J')")
   })
 
+  test("doesn't miss the listings that only earlier releases need", () => {
+    const programs = [programAfter(book, '7d'), newReadersProgramAfter(book, '7d')]
+    expect(programs.map((files) => files.get('upgrade.ts')?.includes('any with --join'))).toEqual([true, false])
+    for (const files of programs)
+      expect(compareWithOurs(copyWith(Object.fromEntries(files)), findStep('7d'))).toContain('is the same.')
+  })
+
   test('only names the files of a program with another design', () => {
     const own = Array.from({ length: 200 }, (_, line) => `mine(${line})\n`).join('')
     const lines = compareWithOurs(copyWith({ 'main.ts': own, 'node.ts': own }), findStep('6c')).split('\n')
@@ -196,76 +203,6 @@ describe('an update from a folder', () => {
       }
     },
   )
-})
-
-describe('a reader who has typed in an earlier release', () => {
-  const ADVICE = /Our code has changed .*\n {2}npm run minikv start 5b\.1\n.*\n {2}npm run minikv next\n/s
-  const before = programBefore(book, '5b.1')
-  /** The same code, as a release might have had it in which `resp.ts` had another name. */
-  const earlier = Object.fromEntries([...before].map(([name, text]) => [name.replace(/^resp/, 'protocol'), text]))
-  function readerWith(files: Record<string, string>, passed = '5a'): string {
-    const root = copyWith(files)
-    storeOutcome(root, `minikv-${passed}`, { state: 'passed', passed: 1, failed: 0 }, expect.unreachable)
-    return root
-  }
-
-  test('learns from a comparison with any step how to get the code that their next listing builds on', () => {
-    const root = readerWith(earlier)
-    for (const id of ['5b.1', '6c']) expect(compareWithOurs(root, findStep(id))).toMatch(ADVICE)
-    expect(Object.fromEntries(readSources(join(root, MINE)))).toEqual(earlier)
-  })
-
-  test('learns it from an update from a folder, if our program has changed', () => {
-    const older = readerWith(earlier)
-    expect(importFromFolder(older, copyWith())).not.toMatch(ADVICE)
-    writeFiles(join(older, OURS), new Map(Object.entries(earlier)))
-    const newer = copyWith()
-    expect(importFromFolder(older, newer)).toMatch(ADVICE)
-    expect(Object.fromEntries(readSources(join(newer, MINE)))).toEqual(earlier)
-  })
-
-  test.each([
-    ['5a', '5a.7'],
-    ['7d', '7d.7'],
-  ])('keeps a program that lacks only a few edits after step %s', (passed, checkpoint) => {
-    const files = programAfter(book, passed)
-    files.delete('directory-lock.ts')
-    const text = compareWithOurs(readerWith(Object.fromEntries(files), passed), findStep('7e'))
-    expect(text).toContain(`npm run minikv compare ${checkpoint}`)
-    expect(text).not.toContain('minikv start')
-  })
-
-  test('is not confused with one whose formatter has other semicolons, quotes and line breaks', () => {
-    const formatted = [...before].map(([name, text]) => [
-      name,
-      text
-        .replace(/(?<=[)'])$/gm, ';')
-        .replaceAll("'", '"')
-        .replace(/^import \{ (.*) \}/gm, 'import {\n\t$1,\n}'),
-    ])
-    expect(compareWithOurs(readerWith(Object.fromEntries(formatted)), findStep('5b.1'))).not.toContain('release')
-  })
-
-  test('is the only one who needs the listings for earlier releases', () => {
-    const programs = [programAfter(book, '7d'), newReadersProgramAfter(book, '7d')]
-    expect(programs.map((files) => files.get('upgrade.ts')?.includes('any with --join'))).toEqual([true, false])
-    for (const files of programs)
-      expect(compareWithOurs(copyWith(Object.fromEntries(files)), findStep('7d'))).toContain('is the same.')
-  })
-
-  test('is not confused with one who is in the middle of a checkpoint, omits comments, has a typo, or has finished', () => {
-    const typed = [...programAfter(book, '5b.1')].map(([name, text], index) => {
-      const version = index % 2 === 0 ? text : (before.get(name) ?? '')
-      return [name, version.replace(/^ *\/[/*].*\n/gm, '').replace('class Store', 'class Stoer')]
-    })
-    for (const root of [
-      readerWith(Object.fromEntries(typed)),
-      readerWith(earlier, '7d'),
-      readerWith(earlier, LAST_STEP.id),
-      copyWith(),
-    ])
-      expect(compareWithOurs(root, findStep('5b.1'))).not.toContain('minikv start')
-  })
 })
 
 describe('the current step', () => {

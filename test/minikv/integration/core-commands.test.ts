@@ -11,7 +11,6 @@ import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
 import { MINE } from '../../../chapters/commands/minikv/folder.ts'
 import { currentStep, fingerprintOfMine, recordReport } from '../../../chapters/commands/minikv/progress/passes.ts'
 import { POSITION, readPosition } from '../../../chapters/commands/minikv/progress/position.ts'
-import { compareWithOurs } from '../../../chapters/commands/minikv/versions/compare.ts'
 import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
 import { formatCount, minikvProgress } from '../../../chapters/commands/progress/chapter-progress.ts'
 import { readProgress } from '../../../chapters/commands/progress/progress.ts'
@@ -208,12 +207,6 @@ test('start backs up the position and removes it, even a damaged one', async () 
   startAt(root, findStep('1a'))
   expect(fs.existsSync(join(root, POSITION))).toBe(false)
   expect(fs.readFileSync(join(root, `${MINE}.mine-backup/.checkpoint.json`), 'utf8')).toBe('{')
-})
-
-test("compare doesn't take the reader's own rules for an earlier release", async () => {
-  const root = await readerAt('2a.1')
-  edit(root, 'channel.ts', () => 'export class Channel {}')
-  expect(compareWithOurs(root, currentStep(root))).not.toMatch(/release|out of date/)
 })
 
 describe('the progress', () => {

@@ -10,7 +10,6 @@ import { wrap } from '../../terminal/wrap.ts'
 import type { Step } from '../find-step.ts'
 import { entriesOf, hasOnly, MINE, readSources, writeFiles } from '../folder.ts'
 import { type DiffLine, diffLines, hunksOf } from './diff.ts'
-import { adviceForEarlierRelease } from './earlier-release.ts'
 import { newReadersProgramAfter, programAfter, programBefore } from './program.ts'
 import { inFormatOf } from './reformat.ts'
 
@@ -50,9 +49,7 @@ export function compareWithOurs(root: string, step: Step): string {
     changes.length + lists.length === 0
       ? 'Your program is the same.'
       : wrap(`This step changes our ${changed.join(', ')}.`, COLUMNS)
-  const report = [...changes, ...lists, ...notes, `Our code after ${labelOf(step.id)} is in ${place}/.`, verdict]
-  const advice = changes.length + lists.length === 0 ? [] : adviceForEarlierRelease(root, step)
-  return [...report, ...(advice.length === 0 ? [] : ['', ...advice])].join('\n')
+  return [...changes, ...lists, ...notes, `Our code after ${labelOf(step.id)} is in ${place}/.`, verdict].join('\n')
 }
 
 function smallerOf(one: readonly DiffLine[], other: readonly DiffLine[]): readonly DiffLine[] {
