@@ -31,6 +31,8 @@ export interface CoreState {
   readonly tasks: readonly CurrentTask[]
   /** The reader's files, which a page may save. Those of the latest tasks come first. */
   readonly own: readonly string[]
+  /** Those of `own` whose code differs from ours. */
+  readonly unlikeOurs: readonly string[]
   /** The fingerprint of each file of the program. */
   readonly fingerprints: Readonly<Record<string, string>>
   /** The first syntax error in the reader's files. A save starts no run while there is one. */

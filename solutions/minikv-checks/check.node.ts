@@ -5,7 +5,13 @@ import { Core } from '#minikv-checks/contracts/core.node'
 import { compileProgram } from '#minikv-checks/harness/compile.node'
 import { SEEDS_PER_JOB } from '#minikv-checks/harness/job'
 import { ProgramFiles } from '#minikv-checks/harness/program-files.node'
-import { type CheckOptions, type CheckReport, isCheckOf, type StepReport } from '#minikv-checks/report'
+import {
+  type CheckOptions,
+  type CheckReport,
+  type CoreOptions,
+  isCheckOf,
+  type StepReport,
+} from '#minikv-checks/report'
 import { capitalLabelOf, compareIds, isBefore, labelOf, stepOf } from '#minikv-checks/step-order'
 import { checkNameOf, type TaskRelease, tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { writeWorkers } from '#minikv-checks/workers/bundle.node'
@@ -42,10 +48,7 @@ export function checkStep(options: CheckOptions, workers: Workers = new Workers(
  * report of each checkpoint before that. It is one run, so the workers stay warm, and none waits for a checkpoint's end.
  */
 export function checkOnwards(
-  options: Pick<
-    CheckOptions,
-    'folder' | 'snapshot' | 'step' | 'isCore' | 'position' | 'release' | 'keepsWorkers' | 'signal' | 'onResult'
-  >,
+  options: CoreOptions & Pick<CheckOptions, 'folder' | 'snapshot' | 'step' | 'keepsWorkers' | 'signal' | 'onResult'>,
   onPassed: (report: StepReport) => void,
   workers: Workers = new Workers(),
 ): Promise<void> {
@@ -132,7 +135,7 @@ export async function withProgram<T>(
     const { isCore, position = options.step, release } = options
     const listed = [...(await workers.ready()), ...(isCore ? directChecks(position, release) : [])]
     signal?.throwIfAborted()
-    const core = isCore && 'file' in main ? new Core(files, main.file, position, release) : undefined
+    const core = isCore && 'file' in main ? new Core(files, main.file, position, options) : undefined
     return await use({ folder, listed, core, programs: { 'main.ts': main, 'channel.ts': channel } })
   } catch (error) {
     throw signal?.aborted ? signal.reason : error

@@ -80,6 +80,8 @@ export interface Failure {
   readonly isLoadError?: boolean
   /** With `isCore`: the task whose rule broke, which may be an earlier one. `place` is then in its file. */
   readonly task?: { readonly checkpoint: string; readonly file: string }
+  /** Whether neither a direct check nor a stack points to `task`. No verdict or record may then depend on it. */
+  readonly isGuess?: boolean
   /** Whether a function of `task` is still a stub. That is work to do, and neither a crash nor a regression. */
   readonly isUnwritten?: boolean
 }
@@ -131,6 +133,9 @@ export interface Snapshot {
   covers(name: string): boolean
 }
 
+/** The options that describe the folder of a reader who writes the core. */
+export type CoreOptions = Pick<CheckOptions, 'isCore' | 'position' | 'release' | 'hasOurCode'>
+
 /** The options of `checkStep`. */
 export interface CheckOptions {
   /** The folder that contains `main.ts`. */
@@ -145,6 +150,8 @@ export interface CheckOptions {
   readonly position?: string | undefined
   /** With `isCore`: the release whose tasks the folder has. Default: the latest. */
   readonly release?: TaskRelease | undefined
+  /** With `isCore`: whether a task's file has our code. A failure never blames such a file. Default: none has. */
+  readonly hasOurCode?: ((file: string, text: string) => boolean) | undefined
   /** Runs each check with only this seed. */
   readonly seed?: number | undefined
   /** Runs each random check with at least this many seeds. */

@@ -22,3 +22,9 @@ test.for([
 ] as const)('a failure that links to %s points to %s, even from a later checkpoint', ([lesson, file]) => {
   expect(suspectOf({ text: '', lesson }, '7a.2', tasks)?.task.file).toBe(file)
 })
+
+test('a failure without a stack that matches no task points to the latest, if there is any', () => {
+  const failure = { text: '', lesson: LESSONS.shutdown }
+  expect(suspectOf(failure, '5d', tasksUpTo('2a.2'))?.task.file).toBe('record.ts')
+  expect(suspectOf(failure, '5d', [])).toBeUndefined()
+})

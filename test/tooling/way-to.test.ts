@@ -10,6 +10,7 @@ const core: CoreState = {
   own: ['record.ts'],
   fingerprints: {},
   syntaxError: undefined,
+  unlikeOurs: [],
   isOutdated: false,
   changedFiles: undefined,
 }

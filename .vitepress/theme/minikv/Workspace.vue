@@ -34,14 +34,21 @@ const rejection = ref('')
 const tone = computed(() => headlineOf(step.id, state).tone)
 const untouched = computed(() => core.tasks.filter(({ isUntouched }) => isUntouched))
 
-/** With several tasks, the reader may have finished some, so they choose the file to replace. */
+/** The file that the failure blames, and those of the current tasks, unless they already have our code. */
+const solvable = computed(() => {
+  const blamed = state.results[step.id]?.checks.flatMap(({ failure }) => failure?.task ?? []) ?? []
+  const files = new Set([...blamed, ...core.tasks].map(({ file }) => file))
+  return [...files].filter((file) => core.unlikeOurs.includes(file))
+})
+/** The reader chooses the file to replace, unless it can only be that of the checkpoint's one task. */
+const needsChoice = computed(() => core.tasks.length > 1 || solvable.value.some((file) => file !== core.tasks[0]?.file))
 const isChoosingFile = ref(false)
 /** Whether the last change of the program put our solution into this editor. */
 const canUndo = ref(false)
 
 function useOurSolution(): void {
-  const [task] = core.tasks
-  if (task !== undefined && core.tasks.length === 1) void solve(task.file)
+  const [file] = solvable.value
+  if (file !== undefined && !needsChoice.value) void solve(file)
   else isChoosingFile.value = !isChoosingFile.value
 }
 
@@ -105,11 +112,11 @@ const MinikvEditor = defineAsyncComponent(() => import('./MinikvEditor.vue'))
     </div>
     <Results :step="step.id" :state="state" @watch="emit('watch', $event)">
       <template #actions>
-        <button v-if="core.tasks.length > 0 && tone !== 'passed'" type="button" class="checks-link" title="Backs up your file, and replaces all of it with ours. You can undo that." :aria-disabled="isBusy" :aria-expanded="core.tasks.length > 1 ? isChoosingFile : undefined" @click="useOurSolution">Use our solution</button>
+        <button v-if="solvable.length > 0 && tone !== 'passed'" type="button" class="checks-link" title="Backs up your file, and replaces all of it with ours. You can undo that." :aria-disabled="isBusy" :aria-expanded="needsChoice ? isChoosingFile : undefined" @click="useOurSolution">Use our solution</button>
         <button v-if="editor && !isPlumbing" type="button" class="checks-link" title="Shows how our file differs, and changes nothing" @click="compareWithOurs">Compare with ours</button>
       </template>
       <p v-if="isChoosingFile && tone !== 'passed'" class="minikv-onward">
-        <button v-for="{ file } in core.tasks" :key="file" type="button" class="minikv-button" :aria-disabled="isBusy" @click="solve(file)">Use our {{ file }}</button>
+        <button v-for="file in solvable" :key="file" type="button" class="minikv-button" :aria-disabled="isBusy" @click="solve(file)">Use our {{ file }}</button>
       </p>
       <p v-if="rejection" class="checks-warning" role="alert">{{ rejection }}</p>
       <p v-if="core.isOutdated" class="checks-warning">An update of the book has changed the given files. <button type="button" class="checks-link" :aria-disabled="isBusy" @click="change('next')">Refresh them</button></p>

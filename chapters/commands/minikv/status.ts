@@ -13,7 +13,7 @@ import { type Facts, standingOf, withoutRepeats } from '../progress/standing.ts'
 import { isPlumbing } from './core/ownership.ts'
 import { recordOf, type Step } from './find-step.ts'
 import { MINE } from './folder.ts'
-import { isUnwritten, taskBlamedByResults } from './progress/open-tasks.ts'
+import { isBlameGuessed, isUnwritten, taskBlamedByResults } from './progress/open-tasks.ts'
 import { currentTasks } from './progress/own-files.ts'
 import { requireState } from './progress/passes.ts'
 import { isCore } from './progress/position.ts'
@@ -109,6 +109,8 @@ function listFiles(root: string, state: ReaderState): readonly string[] {
   return tasks.map((task) => {
     const { file, line } = placeOfTask(task, sources.get(task.file) ?? '')
     if (isUnwritten(state, task)) return `${MINE}/${file}:${line} (not written yet)`
+    if (task === blamed && isBlameGuessed(root, state, position.checkpoint))
+      return `${MINE}/${file}:1 (our guess at the cause)`
     return `${MINE}/${file}:${line}${task === blamed ? ` (task ${task.checkpoint} fails)` : ''}`
   })
 }

@@ -9,27 +9,30 @@ import { listOf } from '#minikv-checks/contracts/wording'
 import type { DirectJob } from '#minikv-checks/harness/job'
 import type { ProgramFiles } from '#minikv-checks/harness/program-files.node'
 import { wrap } from '#minikv-checks/harness/story'
-import type { Failure } from '#minikv-checks/report'
+import type { CoreOptions, Failure } from '#minikv-checks/report'
 import type { Task } from '#minikv-checks/tasks/task'
-import { type TaskRelease, tasksUpTo } from '#minikv-checks/tasks/tasks'
+import { tasksUpTo } from '#minikv-checks/tasks/tasks'
 
 /** Runs a direct check in a worker. */
 export type Runner = (job: DirectJob) => Promise<Failure | undefined>
 
 const SCENARIO_HEADING = 'The whole program also failed, in a separate run with other input:'
+const COMPARE = 'To see how your code differs from ours, run npm run minikv compare'
 
 /** The direct checks of one version of a program. Each runs at most once. */
 export class Core {
   readonly #files: ProgramFiles
   readonly #shared: Omit<DirectJob, 'task' | 'text'>
   readonly #tasks: readonly Task[]
+  readonly #hasOurCode: CoreOptions['hasOurCode']
   readonly #results = new Map<Task, Promise<Failure | undefined>>()
 
   /** `compiled` is the result of `compileProgram` for `main.ts`. */
-  constructor(files: ProgramFiles, compiled: string, position: string, release?: TaskRelease) {
+  constructor(files: ProgramFiles, compiled: string, position: string, { release, hasOurCode }: CoreOptions) {
     this.#files = files
     this.#shared = { folder: files.folder, position, file: writeProbedProgram(compiled) }
     this.#tasks = tasksUpTo(position, release)
+    this.#hasOurCode = hasOurCode
   }
 
   hasStub(task: Task): boolean {
@@ -45,6 +48,10 @@ export class Core {
     const earlier = this.#tasks.slice(0, this.#tasks.indexOf(task)).filter(({ file }) => file === task.file)
     const [failure] = await this.#failuresOf([task, ...earlier], runner)
     if (failure === undefined || failure.isUnwritten) return failure
+    if (!this.#differsFromOurs(task.file)) {
+      const { task: _ours, ...unblamed } = failure // the cause is in a file that this one imports
+      return unblamed
+    }
     // A finished function may call a later task's stub.
     const source = this.#textOf(task.file)
     const stubs = this.#tasks.flatMap((each) => (each.file === task.file ? stubsOf(source, each) : []))
@@ -59,15 +66,16 @@ export class Core {
     if (this.#tasks.some((task) => this.hasStub(task))) return undefined
     const isCovered = ({ file }: Task, at: number) =>
       tasks.some((task) => task.file === file && at <= this.#tasks.indexOf(task))
-    return (await this.#failuresOf(this.#tasks.filter(isCovered), runner))[0]
+    return (await this.#failuresOf(this.#blamable(this.#tasks.filter(isCovered)), runner))[0]
   }
 
   /** Puts what the direct checks find before a scenario's failure. If a stub is left, that task replaces the failure. */
   async explain(failure: Failure, checkpoint: string, runner: Runner): Promise<Failure> {
     const unwritten = await this.#unwritten(runner)
     if (unwritten !== undefined) return unwritten
-    const found = await this.#failuresOf(this.#tasks, runner)
-    const suspect = suspectOf(failure, checkpoint, this.#tasks)
+    const blamable = this.#blamable(this.#tasks)
+    const found = await this.#failuresOf(blamable, runner)
+    const suspect = suspectOf(failure, checkpoint, blamable)
     const thrownAt = suspect?.place
     const inSameFile = found.find(({ place }) => place?.file === thrownAt?.file)
     const main = inSameFile ?? found[0]
@@ -81,12 +89,22 @@ export class Core {
     }
     if (suspect === undefined) return failure
 
-    const { file, names } = suspect.task
+    const { file } = suspect.task
     const task = { checkpoint: suspect.task.checkpoint, file }
     if (thrownAt !== undefined) return { ...failure, task, place: thrownAt }
-    const advice = `Your files pass their direct checks, but those cannot try every input. Start with ${listOf(names)} in ${file}, from task ${task.checkpoint}.`
-    const place = declarationOf(this.#textOf(file), file, names[0])
-    return { ...failure, task, place, text: [failure.text, '', ...wrap(advice)].join('\n') }
+    const guess = `Your files pass their direct checks, but those cannot try every input. Our guess is that the mistake is in ${file}.`
+    const text = [failure.text, '', ...wrap(guess), COMPARE].join('\n')
+    return { ...failure, task, isGuess: true, place: { file, line: 1 }, text }
+  }
+
+  /** Leaves out the tasks whose files have our code. */
+  #blamable(tasks: readonly Task[]): readonly Task[] {
+    const files = [...new Set(tasks.map(({ file }) => file))].filter((file) => this.#differsFromOurs(file))
+    return tasks.filter(({ file }) => files.includes(file))
+  }
+
+  #differsFromOurs(file: string): boolean {
+    return !this.#hasOurCode?.(file, this.#textOf(file))
   }
 
   #textOf(file: string): string {

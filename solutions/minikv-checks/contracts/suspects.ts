@@ -46,7 +46,10 @@ const HOLDERS: Partial<Record<Lesson, readonly [checkpoint: Id, file?: string]>>
 /** Every command passes through these files, so they are among the callers of whatever throws. */
 const COMMON_CALLERS = ['connection.ts', 'pipeline.ts']
 
-/** Goes by the stack, then by the paragraph to which the failure links, and then by the failed check's checkpoint. */
+/**
+ * Chooses among `tasks` by the stack. Without one, it goes by the paragraph to which the failure links, then by the failed
+ * check's checkpoint, and otherwise takes the latest task.
+ */
 export function suspectOf(
   { place, stack, lesson }: Failure,
   checkpoint: string,
@@ -62,6 +65,6 @@ export function suspectOf(
   }
   const [id, file] = Object.entries(HOLDERS).find(([each]) => each === lesson)?.[1] ?? []
   const holder = tasks.find((each) => each.checkpoint === id && each.file === (file ?? each.file))
-  const task = holder ?? tasks.find((each) => each.checkpoint === checkpoint)
+  const task = holder ?? tasks.find((each) => each.checkpoint === checkpoint) ?? tasks.at(-1)
   return task && { task }
 }

@@ -357,7 +357,7 @@ describe('a report', { timeout: 120_000 }, () => {
   test('names a task even if no direct check fails', async () => {
     const text = planted('durable.ts', ['return file.sync()', 'if (bytes.length < 10) return file.sync()'])
     const { failure } = (await checkWith('2b', 'durable.ts', text)) ?? {}
-    expect(unwrapped(failure?.text)).toContain('Start with appendDurably in durable.ts')
+    expect(unwrapped(failure?.text)).toContain('Our guess is that the mistake is in durable.ts.')
   })
 
   test('then goes by the stack, and by the lesson', () => {

@@ -62,7 +62,7 @@ function readersOf(commit: string, context: TestContext, ids: readonly string[] 
 async function failuresOf(root: string, options: Partial<CheckOptions>): Promise<readonly string[]> {
   const position = positionOf(root)
   const usual = { folder: join(root, MINE), step: position.checkpoint.id, seed: 1, skipsShrinking: true }
-  const { checks } = await checkStep({ ...usual, ...checkOptionsOf(position), ...options })
+  const { checks } = await checkStep({ ...usual, ...checkOptionsOf(book, position), ...options })
   return checks.flatMap(({ name, failure }) => (failure ? [`${name}\n${failure.text}`] : []))
 }
 
@@ -75,7 +75,7 @@ const ownFailures = new Map<string, readonly string[]>()
 async function ownFailuresOf(root: string): Promise<readonly string[]> {
   const [position, files] = [positionOf(root), readSources(join(root, MINE))]
   if (isDeepStrictEqual(files, programAfter(book, position.checkpoint.id))) return []
-  const key = JSON.stringify([checkOptionsOf(position), ...files])
+  const key = JSON.stringify([checkOptionsOf(book, position), ...files])
   const failures = ownFailures.get(key) ?? (await failuresOf(root, { only: true }))
   ownFailures.set(key, failures)
   return failures

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import pc from 'picocolors'
 import { type CheckOptions, type CheckReport, checkStep, debugStep, type Workers } from '#minikv-checks/check.node'
 import { mayShowHarm } from '#minikv-checks/demonstrations/list'
-import { isCheckOf } from '#minikv-checks/report'
+import { type CoreOptions, isCheckOf } from '#minikv-checks/report'
 import { capitalLabelOf, labelOf } from '#minikv-checks/step-order'
 import { tasksOf } from '#minikv-checks/tasks/tasks'
 import { CommandLineError, type ParsedArguments } from '../../command-line.ts'
@@ -38,7 +38,8 @@ export interface Selection extends Pick<CheckOptions, 'seed' | 'seeds' | 'filter
 /** The options of `checkAndPrint`. */
 export interface PrintOptions
   extends Selection,
-    Pick<CheckOptions, 'isCore' | 'position' | 'release' | 'replayFolder' | 'signal' | 'snapshot'> {
+    CoreOptions,
+    Pick<CheckOptions, 'replayFolder' | 'signal' | 'snapshot'> {
   /** The folder of the book, or of the exported project. */
   readonly root: string
   readonly compiler?: 'typescript'

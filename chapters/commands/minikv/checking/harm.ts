@@ -63,7 +63,7 @@ async function demonstrate(
   try {
     const { findHarm } = await import('#minikv-checks/find-harm.node') // loads the simulator
     const options = {
-      ...checkOptionsOf(readPosition(root)),
+      ...checkOptionsOf(root, readPosition(root)),
       step: verdict.step,
       folder: join(root, MINE),
       snapshot: snapshotOf(sources),

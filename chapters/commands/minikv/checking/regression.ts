@@ -45,7 +45,7 @@ export async function checkEarlier(verdict: Verdict, subject: Subject, given: Pr
   const failed = checks.find(({ state }) => state === 'failed')
   if (failed?.failure?.isUnwritten) return verdict
   // The step's given files may need its task even in an earlier check. A broken earlier rule would name its own task.
-  if (failed?.failure?.task?.checkpoint === step) {
+  if (failed?.failure?.task?.checkpoint === step && !failed.failure.isGuess) {
     console.log(
       failed.failure.violation?.summary === GENERAL_FAULTS.neverReturns.fault
         ? 'The earlier steps run this code too, so they can be checked once it returns.'

@@ -164,7 +164,7 @@ async function findFailure(
   const snapshot = snapshotOf(sources)
   const types = checkTypes({ folder: MINE }, { root, signal, snapshot })
   const checked = await checkStep(
-    { ...folders, snapshot, step, only: true, ...checkOptionsOf(position), keepsWorkers, signal },
+    { ...folders, snapshot, step, only: true, ...checkOptionsOf(root, position), keepsWorkers, signal },
     workers,
   ).finally(() => types)
   // A syntax error would be reported twice.

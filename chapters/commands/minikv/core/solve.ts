@@ -1,10 +1,12 @@
 /** Replaces some of the reader's files with our versions. It prints nothing, because the site uses it too. */
 
+import { listOf } from '#minikv-checks/contracts/wording'
 import { capitalLabelOf, labelOf } from '#minikv-checks/step-order'
 import type { Task } from '#minikv-checks/tasks/task'
 import { tasksOf } from '#minikv-checks/tasks/tasks'
 import { latestBackupOf } from '../../reader-files/backup.ts'
 import { MINE } from '../folder.ts'
+import { filesUnlikeOurs } from '../progress/open-tasks.ts'
 import { recordFolder, requireState } from '../progress/passes.ts'
 import { isCore, newTasksBehind, type Position, tasksIn, withoutSolved, withSolved } from '../progress/position.ts'
 import { hasWritten } from '../progress/records.ts'
@@ -27,6 +29,7 @@ export function solve(root: string, ...named: readonly string[]): readonly strin
     const files = named.length === 0 ? chooseFiles(position) : named.flatMap((name) => chooseFiles(position, name))
     const changes = new ChangeSet(root)
     const ours = [...programAfter(root, checkpoint.id)].filter(([file]) => files.includes(file))
+    const changesNothing = ours.every(([file, text]) => changes.textOf(file) === text)
     const lines = ours.flatMap(([file, text]) => {
       // An interrupted run may have replaced the file without naming its backup.
       const earlier = changes.textOf(file) === text ? latestBackupOf(root, `${MINE}/${file}`) : undefined
@@ -37,7 +40,7 @@ export function solve(root: string, ...named: readonly string[]): readonly strin
     const taken = tasks.filter(({ file }) => files.includes(file))
     recordFolder(root) // forgets the pass of a discarded attempt, while the stub still shows that
     changes.commit(hasWritten(state, checkpoint) ? withoutSolved(position, tasks) : withSolved(position, taken))
-    return lines
+    return changesNothing ? [...lines, ...describeDifferences(filesUnlikeOurs(root, state))] : lines
   })
 }
 
@@ -71,6 +74,12 @@ function chooseFiles(position: Position, named?: string): readonly string[] {
     named === undefined ? `${capitalLabelOf(checkpoint.id)} has no task` : `"${named}" is not one of your files`
   const advice = own.length === 0 ? 'No file is yours yet.' : `You can name ${own.join(', ')}.`
   throw new Error(`${problem}, so nothing was changed.\n${advice}`)
+}
+
+function describeDifferences(files: readonly string[]): readonly string[] {
+  if (files.length === 0) return []
+  const [verb, name] = files.length === 1 ? ['differs', files[0]] : ['differ', 'FILE']
+  return [`Your ${listOf(files)} ${verb} from ours.`, `To take our code, run npm run minikv solve ${name}`]
 }
 
 /** An untouched `stub` needs no backup. */

@@ -60,7 +60,7 @@ export async function advance(
     folder: join(root, MINE),
     snapshot: snapshotOf(sources),
     step: first.id,
-    ...checkOptionsOf(position),
+    ...checkOptionsOf(root, position),
     keepsWorkers: workers !== undefined,
     onResult,
   }

@@ -1,22 +1,25 @@
 /** Finds the tasks that are unwritten or failing, for a reader who writes the core. It runs no checks. */
 import { stubsOf } from '#minikv-checks/contracts/sources.node'
-import type { CheckReport } from '#minikv-checks/report'
+import type { CheckReport, Failure } from '#minikv-checks/report'
+import { isBefore } from '#minikv-checks/step-order'
 import type { Task } from '#minikv-checks/tasks/task'
 import { tasksOf } from '#minikv-checks/tasks/tasks'
 import { recordOf, type Step, spanOf } from '../find-step.ts'
 import { CHECKPOINTS } from '../steps.ts'
-import { programAfter } from '../versions/program.ts'
 import { isSameCode } from './bare-code.ts'
-import { isCore, tasksIn } from './position.ts'
+import { isCore, ourCodeTest, tasksIn } from './position.ts'
 import { readResult } from './results.ts'
 import type { ReaderState } from './state.ts'
 
 /**
  * Returns the task that a result of the present code blames, or else the checkpoint's first that is unwritten or known to
- * fail. If nothing tells its tasks apart, it returns them all.
+ * fail. If nothing tells its tasks apart, it returns those whose files differ from ours, or all if none does.
  */
 export function tasksToHelpWith(root: string, state: ReaderState, checkpoint: Step): readonly Task[] {
-  const tasks = tasksOf(checkpoint.id)
+  const all = tasksOf(checkpoint.id)
+  const unlikeOurs = isBefore(state.checkpoint.id, checkpoint.id) ? [] : filesUnlikeOurs(root, state)
+  const differing = all.filter(({ file }) => unlikeOurs.includes(file))
+  const tasks = differing.length > 0 ? differing : all
   const failingFile = recordOf(state.records, checkpoint)?.blamedFile
   const task =
     taskBlamedByResults(root, state, checkpoint) ??
@@ -25,16 +28,19 @@ export function tasksToHelpWith(root: string, state: ReaderState, checkpoint: St
 }
 
 /** Returns the reader's files whose code differs from ours at their position, in the order of their first tasks. */
-export function filesUnlikeOurs(root: string, { position, sources }: ReaderState): readonly string[] {
+export function filesUnlikeOurs(
+  root: string,
+  { position, sources }: Pick<ReaderState, 'position' | 'sources'>,
+): readonly string[] {
   if (position === undefined || !isCore(position)) return []
-  const ours = programAfter(root, position.checkpoint.id)
+  const hasOurCode = ourCodeTest(root, position)
   const files = new Set(tasksIn(position).map(({ file }) => file))
-  return [...files].filter((file) => !isSameCode(sources.get(file), ours.get(file)))
+  return [...files].filter((file) => !hasOurCode(file, sources.get(file)))
 }
 
 /** Returns the task that a failure among these checks blames. */
 export function blamedTask(checks: readonly CheckReport[]): Task | undefined {
-  const blamed = checks.find(({ failure }) => failure?.task !== undefined)?.failure?.task
+  const blamed = blamingFailure(checks)?.task
   return blamed && tasksOf(blamed.checkpoint).find(({ file }) => file === blamed.file)
 }
 
@@ -45,9 +51,23 @@ export function isUnwritten({ position, sources }: ReaderState, task: Task): boo
   return isUntouched || stubsOf(sources.get(task.file) ?? '', task).length > 0
 }
 
+/** Returns the task that a result of the present code blames. */
+export function taskBlamedByResults(root: string, state: ReaderState, checkpoint: Step): Task | undefined {
+  return blamedTask(presentChecks(root, state, checkpoint))
+}
+
+/** Whether the result of `taskBlamedByResults` is only a guess. */
+export function isBlameGuessed(root: string, state: ReaderState, checkpoint: Step): boolean {
+  return blamingFailure(presentChecks(root, state, checkpoint))?.isGuess === true
+}
+
+function blamingFailure(checks: readonly CheckReport[]): Failure | undefined {
+  return checks.find(({ failure }) => failure?.task !== undefined)?.failure
+}
+
 /** The reader may have checked an earlier checkpoint by its name, so those results count too. */
-export function taskBlamedByResults(root: string, { files }: ReaderState, checkpoint: Step): Task | undefined {
+function presentChecks(root: string, { files }: ReaderState, checkpoint: Step): readonly CheckReport[] {
   const reached = CHECKPOINTS.slice(0, spanOf(checkpoint).last + 1).toReversed()
   const results = reached.flatMap(({ id }) => readResult(root, id) ?? [])
-  return blamedTask(results.flatMap((result) => (result.files === files ? result.checks : [])))
+  return results.flatMap((result) => (result.files === files ? result.checks : []))
 }

@@ -2,15 +2,17 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { CheckOptions } from '#minikv-checks/report'
+import type { CoreOptions } from '#minikv-checks/report'
 import type { Task } from '#minikv-checks/tasks/task'
 import { TASK_RELEASES, TASKS, type TaskRelease, tasksOf, tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { encodingError } from '#serialization/bytes/source-encoding'
 import { withLineFeeds } from '../../files/text-file.ts'
 import { isPlumbing, keyOfTask } from '../core/ownership.ts'
 import { isOptional } from '../find-step.ts'
-import { MINE } from '../folder.ts'
+import { type Files, MINE } from '../folder.ts'
 import { CHECKPOINTS, type Step } from '../steps.ts'
+import { programAfter } from '../versions/program.ts'
+import { isSameCode } from './bare-code.ts'
 
 const NAME = '.checkpoint.json'
 
@@ -111,8 +113,18 @@ export function withNewTasksSolved(position: Position): Position {
 }
 
 /** Returns the options that select the direct checks for a folder with this position. */
-export function checkOptionsOf(position: Position | undefined): Pick<CheckOptions, 'isCore' | 'position' | 'release'> {
-  return { isCore: isCore(position), position: position?.checkpoint.id, release: position?.release }
+export function checkOptionsOf(root: string, position: Position | undefined): CoreOptions {
+  const hasOurCode = position && ourCodeTest(root, position)
+  return { isCore: isCore(position), position: position?.checkpoint.id, release: position?.release, hasOurCode }
+}
+
+/** Returns a function that says whether a file's text is our code at the position, apart from its format and comments. */
+export function ourCodeTest(root: string, { checkpoint }: Position): (file: string, text?: string) => boolean {
+  let ours: Files | undefined // a run that passes never needs it
+  return (file, text) => {
+    ours ??= programAfter(root, checkpoint.id)
+    return isSameCode(text, ours.get(file))
+  }
 }
 
 /** Returns an example of the file for this folder, into which the reader puts their own checkpoint. */

@@ -4,7 +4,7 @@
  * - Where is the reader? At the position. Earlier checkpoints are done unless they are known to fail, and the current
  *   one is done while this very code has passed. Without a position, the stored records decide.
  * - What is known to fail? A failure lasts until a run passes, or until the file that it blames changes, apart from
- *   comments and formatting. If it blames no file, any change of code clears it.
+ *   comments and formatting. If it blames no file, or only guesses one, any change of code clears it.
  * - Who wrote a task? Behind the position, the position says. At the current task, the record's `ownPass` does. Our
  *   solution, reformatted or commented, isn't the reader's own.
  */

@@ -81,7 +81,7 @@ function outcomeOf(state: ReaderState, run: Run, step: Step, isPassed: boolean):
   const checks = run.checks.filter((check) => isCheckOf(check, step.id))
   const passed = checks.filter((check) => check.state === 'passed').length
   const failed = checks.find((check) => check.state === 'failed')
-  const blamedFile = failed?.failure?.task?.file
+  const blamedFile = failed?.failure?.isGuess ? undefined : failed?.failure?.task?.file
   const isGiven = (checkpoint: Step) =>
     checkpoint === state.position?.checkpoint ? !state.isOwnAnswer : state.records[progressKeyOf(checkpoint)]?.isGiven
   return {
