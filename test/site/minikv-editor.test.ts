@@ -157,6 +157,27 @@ test('at a checkpoint with several tasks, our solution replaces only the chosen 
   expect(local.site.read('chapters/minikv/follower.ts')).toContain('TODO')
 }, 120_000)
 
+test('our solution is offered for the file that the report guesses, and not for one that has our code', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async () => {
+  await startAt('2a.2')
+  const { page } = await open('/02-serialization/minikv.html')
+  await press(page, 'Begin 2b')
+  await verdict(page, /2b waits/)
+  const ours = programAfter(root, '2b')
+  const mistake = `$&\nif (bytes.includes('"SET"')) return { records: [], length: 0 }`
+  const record = ours.get('record.ts')?.replace(/export function recoverRecords.*/, mistake) ?? ''
+  local.site.write('chapters/minikv/durable.ts', ours.get('durable.ts') ?? '')
+  local.site.write('chapters/minikv/record.ts', record)
+  await page.locator('.minikv-failure', { hasText: /guess is that the mistake is in record\.ts/ }).waitFor()
+  await press(page, 'Use our solution')
+  await page.getByRole('button', { name: 'Use our record.ts' }).waitFor()
+  expect(await page.getByRole('button', { name: 'Use our durable.ts' }).count()).toBe(0)
+  await press(page, 'Use our record.ts')
+  await verdict(page, /2b pass/)
+})
+
 test('at 1,366 × 768, a report’s logs and its reason are in view, and the code or the report can be enlarged', {
   tags: 'exhaustive',
   timeout: 120_000,

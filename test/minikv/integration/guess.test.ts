@@ -69,7 +69,7 @@ describe('if no file differs from ours', () => {
 
   test('nor does the failure of a direct check', async () => {
     const root = await solvedReader()
-    edit(root, 'format.ts', (text) => text.replace(/VERSION = \d+/, 'VERSION = 256'))
+    edit(root, 'format.ts', (text) => text.replace('= 1', '= -1')) // record.ts imports it
     for (const filter of [undefined, 'record.ts keeps']) {
       expect(await check(root, { step: findStep('2b'), isOurs: false, filter, signal, workers })).toBe(false)
       expect(failureAt(root, '2b')).not.toHaveProperty('task')
