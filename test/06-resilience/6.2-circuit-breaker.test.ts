@@ -33,6 +33,17 @@ describe('a closed circuit', () => {
     ).toBe('open')
   })
 
+  test('opens only on a failure, even if a success is the call that reaches callsMin', () => {
+    const fixture = new BreakerFixture({ callsMin: 4 })
+    fixture.call('failure', 'failure', 'failure', 'success')
+    expect(
+      fixture.kind,
+      'a success must never open the circuit: settle must add it to the window, and test the tally only after a failure',
+    ).toBe('closed')
+    fixture.call('failure')
+    expect(fixture.kind, 'the next failure must open the circuit (four of five calls failed)').toBe('open')
+  })
+
   test('does not count a call whose outcome is unknown', () => {
     const fixture = new BreakerFixture()
     fixture.call('failure', 'failure', 'failure', 'unknown', 'unknown')

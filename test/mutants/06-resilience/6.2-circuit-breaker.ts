@@ -54,6 +54,13 @@ export const mutants: readonly Mutant[] = [
     caughtBy: 'stays closed until it has seen callsMin calls',
   },
   {
+    name: 'opens on a success',
+    file,
+    find: "outcome === 'failure' && this.#isTooMuch",
+    replace: 'this.#isTooMuch',
+    caughtBy: 'opens only on a failure',
+  },
+  {
     name: 'stays half-open when a probe fails',
     file,
     find: "if (outcome === 'failure') this.#open(nowMs)\n      else if",
