@@ -170,6 +170,14 @@ test('the levels follow saves from the page and from another editor, until the c
   await summaryIs(page, /^All \d+ levels pass$/)
   await page.locator('.page-standing .dot.passed').waitFor()
   expect(readProgress(site.root).echo?.state).toBe('passed')
+
+  site.write('chapters/challenges/handlers.ts', wrong)
+  await page.getByRole('button', { name: 'Run again' }).click()
+  await expect.poll(() => readProgress(site.root).echo, { timeout: 60_000 }).toMatchObject({ levels: [] })
+  site.write('chapters/challenges/handlers.ts', design('echo/direct'))
+  await page.getByRole('button', { name: 'Run from here' }).click() // level 1 failed with the other helper
+  await summaryIs(page, /^All \d+ levels pass$/)
+  await page.locator('.page-standing .dot.passed').waitFor()
   await chooseFromMenu(page, 'Earlier versions')
   await page.locator('.editor-own li').first().waitFor()
 
