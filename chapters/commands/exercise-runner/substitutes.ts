@@ -1,11 +1,29 @@
 /** The Vite plugins that run the texts of a request in place of the files on the disk. */
 import type { Plugin } from 'vite'
 import type { Exercise } from '../contents/exercises.ts'
-import { filesNamedBy } from '../progress/work-files.ts'
+import { filesNamedBy, splitQuery } from '../progress/work-files.ts'
 
-/** Loads the texts, which are keyed by Vite's absolute paths. */
+/** The files whose text Vite compiles to a module. */
+const SOURCE_FILE = /\.(?:[cm]?[jt]sx?|json)$/
+
+/**
+ * Loads the texts, which are keyed by Vite's absolute paths. It leaves an asset such as `./note.txt` to Vite, because
+ * that import is the file's URL.
+ */
 export function loadSubstitutes(texts: ReadonlyMap<string, string>): Plugin {
-  return { name: 'substitutes', enforce: 'pre', load: (id) => texts.get(id) }
+  return {
+    name: 'substitutes',
+    enforce: 'pre',
+    load(id) {
+      const [file, query] = splitQuery(id)
+      const text = texts.get(file)
+      if (text === undefined) return undefined
+      const flags = new URLSearchParams(query)
+      if (flags.has('raw')) return { code: `export default ${JSON.stringify(text)}`, moduleType: 'js' }
+      const isAsset = !SOURCE_FILE.test(file) || ['url', 'worker', 'sharedworker'].some((flag) => flags.has(flag))
+      return isAsset ? undefined : text
+    },
+  }
 }
 
 /** Resolves the reader's files that Vite doesn't find, because some editors remove a file before they write it. */
@@ -16,8 +34,10 @@ export function resolveRemoved(texts: ReadonlyMap<string, string>, { modules }: 
     resolveId(source, importer = '') {
       const { root } = this.environment.config
       const own = modules.filter(({ specifier }) => specifier === source).map(({ mine }) => `${root}/${mine}`)
-      const named = source.startsWith('.') ? filesNamedBy(source, importer) : [source, `${root}${source}`]
-      return [...own, ...named].find((file) => texts.has(file))
+      const [path, query] = splitQuery(source)
+      const named = path.startsWith('.') ? filesNamedBy(path, importer) : [path, `${root}${path}`]
+      const found = [...own, ...named].find((file) => texts.has(file))
+      return found === undefined ? undefined : found + query
     },
   }
 }

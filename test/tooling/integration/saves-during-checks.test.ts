@@ -62,6 +62,38 @@ test.for([MINE, HELPER])('right code passes, although an editor removes %s durin
   expect(await checkDuring(() => rmSync(join(clone.root, file)))).toMatchObject({ state: 'passed' })
 })
 
+/** Makes the answer depend on a file beside the reader's, which `specifier` imports as `value`. */
+function importValue(specifier: string, text: string, answer: string): string {
+  const file = `chapters/01-message-passing/${specifier.replace(/\?.*/, '')}`
+  clone.write(file, text)
+  clone.write(MINE, `import value from './${specifier}'\nexport const answer = ${answer}\n`)
+  return file
+}
+
+test.for([
+  ['note.txt', 'hello world', '/note.txt'],
+  ['picture.png', 'not a program', '/picture.png'],
+  ['help.ts?url', 'export {}', '/help.ts'],
+  ['note.txt?inline', 'hello world', btoa('hello world')],
+] as const)('an import of %s is the URL that Vite gives it', async ([specifier, text, part]) => {
+  importValue(specifier, text, `value.includes('${part}') ? 42 : value`)
+  expect(await runner.check(exercise)).toMatchObject({ state: 'passed' })
+})
+
+test.for([
+  ['value.json', '42'],
+  ['value.json?raw', '42'],
+  ['value.txt?raw', '42'],
+  ['value.ts?raw', '42'],
+  ['value.ts?fresh', 'export default 42'],
+] as const)('an import of %s has the text that the report belongs to', async ([specifier, right]) => {
+  const wrong = right.replace('42', '43')
+  const file = importValue(specifier, wrong, 'Number(value)')
+  const report = await checkDuring(() => clone.write(file, right))
+  expect(report).toMatchObject({ state: 'failed', helpers: fingerprintOf([wrong]) })
+  expect(await checkDuring(() => rmSync(join(clone.root, file)))).toMatchObject({ state: 'passed' })
+})
+
 test('learn repeats a run that has read a file in the middle of a save of the same text', async () => {
   const log = vi.spyOn(console, 'log').mockImplementation(() => {})
   const original = CheckRunner.prototype.check
