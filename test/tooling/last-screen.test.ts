@@ -80,6 +80,13 @@ describe('the last screen of an exercise', () => {
     )
   })
 
+  test.each([13, 23])('names the command for a hint in %i rows, unless a watcher offers the key', (rows) => {
+    const render = (hasKeys: boolean) =>
+      renderReport(exercise, reportOf({ checks: [long] }), { columns: 80, rows }, { hasKeys })
+    expect(render(false)).toContain('npm run hint 5.1\n')
+    expect(render(true)).not.toContain('npm run hint')
+  })
+
   test('is not the limit for --list, which shows every check and every line', () => {
     const text = renderReport(exercise, reportOf({ checks: [long, ...passes] }), screen, { isListed: true })
     expect(text.match(/✓/g)).toHaveLength(100)

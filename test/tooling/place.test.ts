@@ -178,7 +178,8 @@ test("status lists the stage's checkpoints with their titles and states", async 
 
 test('a reader who has begun nothing gets the general advice, and their first task', async () => {
   const root = startedAt('1a')
-  expect(await listChapters(root, chapters, 'npm run chapter', { showsAll: false })).toContain('runs the demo')
+  const list = stripVTControlCharacters(await listChapters(root, chapters, 'npm run chapter', { showsAll: false }))
+  expect(list).toMatch(/runs the demo.*\n\nStart with checkpoint 1b\.1.*npm run minikv next 1b\.1$/s)
   expect(statusOf(root)).toMatch(/not begun\n\nStart with checkpoint 1b\.1[\s\S]*npm run minikv next 1b\.1$/)
 })
 

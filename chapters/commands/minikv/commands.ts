@@ -12,13 +12,13 @@ import type { Program } from './cluster/temporary-cluster.ts'
 import { findStep } from './find-step.ts'
 import { MINE, OURS } from './folder.ts'
 import { untilInterrupted } from './interrupt.ts'
-import { currentStep, requireState } from './progress/passes.ts'
+import { currentStep } from './progress/passes.ts'
 import { isCore, readPosition } from './progress/position.ts'
 import { STEPS } from './steps.ts'
 
 const USAGE = `npm run minikv                 checks your current step, again on every save
 npm run minikv status          says where you are, without running a check
-npm run minikv hint [STEP]     prints the hint for your task, or for that step
+npm run minikv hint [STEP]     prints the first hint for your task or that step
 npm run minikv next [STEP]     supplies the next checkpoint and names your task;
                                with STEP, skips checkpoints that have no task,
                                and solves the tasks that may be skipped
@@ -112,7 +112,8 @@ async function main([command, ...args]: readonly string[]): Promise<number> {
     case 'export':
       return exportProject(args)
     case 'hint':
-      return showHint(word('one step'))
+      console.log((await import('../hint/command.ts')).describeHint(root, name, args, 'minikv'))
+      return 0
     case 'status': {
       readCommand(args, { name, options: {}, positionals: [0, 'no arguments'] })
       console.log((await import('./status.ts')).describeStatus(root, 'npm run minikv'))
@@ -125,14 +126,6 @@ async function main([command, ...args]: readonly string[]): Promise<number> {
       throw new CommandLineError(`npm run minikv has no command "${command}"${meant}\n\n${USAGE.split('\n\n')[0]}`)
     }
   }
-}
-
-async function showHint(id: string | undefined): Promise<number> {
-  const named = id === undefined ? undefined : findStep(id)
-  const { currentHelp, helpAt } = await import('./hint.ts')
-  const state = requireState(root)
-  console.log((named === undefined ? currentHelp(root, state) : helpAt(root, state, named)).text)
-  return 0
 }
 
 async function checkOnce(args: readonly string[]): Promise<number> {

@@ -28,13 +28,23 @@ const MARKS: Readonly<Record<WorkState, string>> = { passes: pc.green('✓'), fa
 /** Returns the current stage's checkpoints, and the reader's place in minikv, even if their latest work is a lesson. */
 export function describeStatus(root: string, watchCommand: WatchCommand): string {
   const state = requireState(root)
-  const read = readFacts(root)
-  const facts = { ...read, history: withoutRepeats([...read.history, 'minikv']) }
+  const facts = factsAtMinikv(root)
   const place =
     state.kind === 'unstarted'
       ? describeFirstTask(root).join('\n')
       : describeMinikvPlace(root, state, facts, watchCommand)
   return [...listStage(state, facts), '', place].join('\n')
+}
+
+/** Returns the checkpoint that `describeStatus` says the reader is at. */
+export function currentCheckpoint(root: string, state: ReaderState): Step {
+  return checkpointOf(state, factsAtMinikv(root))
+}
+
+/** Returns the facts as if minikv were the reader's latest work. */
+function factsAtMinikv(root: string): Facts {
+  const facts = readFacts(root)
+  return { ...facts, history: withoutRepeats([...facts.history, 'minikv']) }
 }
 
 /** Returns the place of a reader whose current work, according to the facts, is minikv. */

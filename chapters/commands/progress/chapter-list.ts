@@ -5,6 +5,7 @@ import { describePlace } from './current-place.ts'
 import { type Progress, readProgress } from './progress.ts'
 import { isUnchecked } from './recheck.ts'
 import { isOptionalExercise } from './route.ts'
+import { describeFirstTask } from './route-advice.ts'
 
 const NAME_COLUMNS = 28
 const COUNT_COLUMNS = 52
@@ -34,9 +35,9 @@ export async function listChapters(
     ...lines,
     '',
     `${command} 1 runs the demo of chapter 1.`,
-    ...(isReaders ? ['npm run minikv checks your minikv, and npm run check 2.8 checks a lesson.'] : []),
     ...(isReaders && !withOptional ? [`${command} -- --all also counts the optional exercises.`] : []),
     `${command.replace('chapter', 'kv')} runs the full key-value service.`,
+    ...(isReaders ? ['', ...describeFirstTask(root)] : []),
   ].join('\n')
 }
 

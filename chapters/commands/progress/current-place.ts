@@ -7,7 +7,7 @@ import type { FolderFacts } from './current-work.ts'
 import { readFacts } from './facts.ts'
 import { type CurrentWork, type Destination, formatPlace, stateOf } from './place.ts'
 import { isChallengeStale } from './record-challenge.ts'
-import { CONCLUSION, LESSONS, stopAtLesson } from './route.ts'
+import { CONCLUSION, nameOfExercise } from './route.ts'
 import { standingOf, unfinishedFrom } from './standing.ts'
 import { isUnchecked } from './work-files.ts'
 
@@ -21,7 +21,7 @@ export async function describePlace(root: string, exercises: readonly Exercise[]
   const exercise = exercises.find(({ number }) => number === current)
   if (exercise === undefined) return undefined
   const work: CurrentWork = {
-    name: nameOf(exercise),
+    name: nameOfExercise(exercise.number),
     title: exercise.title,
     files: exercise.modules.map(({ mine }) => mine),
     state: stateOf(facts.progress[exercise.number], isUnchecked(root, exercise, facts.progress)),
@@ -30,10 +30,6 @@ export async function describePlace(root: string, exercises: readonly Exercise[]
     ? destinationOnRoute(readState(root), stops, 'npm run minikv')
     : destinationAmong(exercises, facts)
   return formatPlace(root, work, destination)
-}
-
-function nameOf({ number }: Exercise): string {
-  return LESSONS.includes(number) ? stopAtLesson(number).name : `exercise ${number}`
 }
 
 function destinationAmong(exercises: readonly Exercise[], { current, progress }: FolderFacts): Destination {
@@ -45,7 +41,7 @@ function destinationAmong(exercises: readonly Exercise[], { current, progress }:
     return { name: 'the conclusion', path: CONCLUSION, advice }
   }
   const advice = `To continue, run npm run learn ${exercise.number}`
-  return { name: nameOf(exercise), title: exercise.title, path: pathOfExercise(exercise), advice }
+  return { name: nameOfExercise(exercise.number), title: exercise.title, path: pathOfExercise(exercise), advice }
 }
 
 /** Returns `undefined` unless the history ends with a challenge. */

@@ -2,13 +2,17 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 
+const CTRL_C = '\u0003'
 const CTRL_Z = '\u001A'
 /** A shell sends no signal when it moves a running job to the foreground. */
 const POLL_MS = 500
 const HAS_JOB_CONTROL = process.platform !== 'win32'
 
-/** Reports what is typed while this process is in the foreground, until the returned function is called. */
-export function readKeys(onTyped: (typed: string) => void): () => void {
+/**
+ * Reports each key that is pressed while this process is in the foreground, until the returned function is called. Ctrl+C
+ * is reported as `q`. Pasted text and an arrow key arrive as several characters, and are ignored.
+ */
+export function readKeys(onKey: (key: string) => void): () => void {
   const { stdin } = process
   let isReading = false
   const acquire = () => {
@@ -21,9 +25,11 @@ export function readKeys(onTyped: (typed: string) => void): () => void {
     isReading = false
   }
   const onData = (typed: string) => {
-    if (typed !== CTRL_Z || !HAS_JOB_CONTROL) return onTyped(typed)
-    release()
-    process.kill(0, 'SIGTSTP') // the whole job, as the terminal does outside raw mode
+    if (typed === CTRL_Z && HAS_JOB_CONTROL) {
+      release()
+      process.kill(0, 'SIGTSTP') // the whole job, as the terminal does outside raw mode
+    } else if (typed.includes(CTRL_C)) onKey('q')
+    else if (typed.length === 1) onKey(typed)
   }
   const timer = setInterval(acquire, POLL_MS)
   acquire()
@@ -31,6 +37,11 @@ export function readKeys(onTyped: (typed: string) => void): () => void {
     clearInterval(timer)
     release()
   }
+}
+
+/** Whether a reader can press keys, and see the output in a terminal. */
+export function isInteractive(): boolean {
+  return process.stdin.isTTY === true && process.stdout.isTTY === true
 }
 
 /** The terminal stops a background job that reads from it, or changes its mode. */

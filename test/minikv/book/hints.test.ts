@@ -1,4 +1,4 @@
-/** `npm run minikv hint`: which hint a reader gets, and how it is printed. */
+/** Which of minikv's hints a reader gets, and how they are printed. */
 import { cpSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
@@ -7,6 +7,8 @@ import type { CheckReport } from '#minikv-checks/report'
 import { TASKS } from '#minikv-checks/tasks/tasks'
 import { root as book } from '../../../chapters/commands/files/root.ts'
 import { readText } from '../../../chapters/commands/files/text-file.ts'
+import { formatHelp, type Help } from '../../../chapters/commands/hint/help.ts'
+import { solve } from '../../../chapters/commands/minikv/core/solve.ts'
 import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
 import { currentHelp, helpAt, hintsBelow } from '../../../chapters/commands/minikv/hint.ts'
 import { fingerprintOfMine, readState } from '../../../chapters/commands/minikv/progress/passes.ts'
@@ -18,9 +20,16 @@ import { edit, readerAt, startedAt, withPages } from '../core-reader.ts'
 /** Code, a link, emphasis, a tag, a table, a container or a block quote. */
 const MARKUP = /`|\]\(|\*\w|<\/?(?:details|summary|a|span)\b|^[|>]|:::/m
 
-const hint = (root: string) => stripVTControlCharacters(currentHelp(root, readState(root)).text)
-const hintAt = (root: string, id: string) => stripVTControlCharacters(helpAt(root, readState(root), findStep(id)).text)
-const titles = (text: string) => text.match(/^Hint.* for (?:task \S+ \S+|.*)/gm) ?? []
+/** Returns what a reader sees who asks for each hint in turn. */
+function allOf(help: Help): string {
+  const numbers = Array.from({ length: Math.max(1, help.hints.length) }, (_, index) => index + 1)
+  return stripVTControlCharacters(numbers.map((number) => formatHelp(help, number, 'ask again')).join('\n'))
+}
+
+const hint = (root: string) => allOf(currentHelp(root, readState(root)))
+const hintAt = (root: string, id: string) => allOf(helpAt(root, readState(root), findStep(id)))
+const titles = (text: string) => text.match(/^Hint.* for (?:task \S+ [^\s:]+|.*)/gm) ?? []
+const bothOf = (task: string) => [`Hint 1 for task ${task}`, `Hint 2 for task ${task}`]
 const change = (root: string, file: string) => edit(root, file, (text) => `${text}export const n${text.length} = 1\n`)
 
 function failureOf(step: string, task?: { readonly checkpoint: string; readonly file: string }) {
@@ -40,66 +49,78 @@ function writingEverythingAt(id: string): string {
 }
 
 describe('a reader who writes the core', () => {
-  test('can print the hint of every task, in 80 columns and without markup', async () => {
+  test('can print both hints of every task, in 80 columns and without markup', async () => {
     const root = withPages(await readerAt('1b.1'))
     const state = readState(root)
     for (const task of TASKS) {
-      const { hints, text } = helpAt(root, state, findStep(task.checkpoint))
+      const help = helpAt(root, state, findStep(task.checkpoint))
       const name = `${task.checkpoint} ${task.file}`
-      expect(hints.find((each) => each.task === task)?.text.length, name).toBeGreaterThan(100)
-      expect(stripVTControlCharacters(text), name).not.toMatch(MARKUP)
-      expect(stripVTControlCharacters(text), name).not.toMatch(/^(?!.*npm start).{81}/m)
+      expect(
+        help.hints.filter((each) => each.task === task),
+        name,
+      ).toHaveLength(2)
+      expect(allOf(help), name).not.toMatch(MARKUP)
+      expect(allOf(help), name).not.toMatch(/^(?!.*npm start).{81}/m)
     }
   })
 
   test('gets the first unwritten task, and then compare and solve', async () => {
     const root = withPages(await readerAt('5b.4'))
     expect(hint(root)).toMatch(
-      /^Hint for task 5b\.4, follower\.ts \(acceptAppend\)\nIf append\.previousIndex is [\s\S]*\n\n.*minikv compare\n.*minikv solve follower\.ts$/,
+      /^Hint 1 for task 5b\.4, follower\.ts: where to look\n(?:.+\n)+\nFor the next hint, ask again\nHint 2 .*: what to do\nIf append\.previousIndex is [\s\S]*\n\nThat was the last hint\.\n.*minikv compare\n.*minikv solve follower\.ts$/,
     )
     change(root, 'follower.ts')
-    expect(titles(hint(root))).toEqual(['Hint for task 5b.4, indexes.ts'])
+    expect(titles(hint(root))).toEqual(bothOf('5b.4, indexes.ts'))
   })
 
   test('gets a task that still has a stub, although its file was edited', async () => {
     const root = withPages(await readerAt('2b'))
     change(root, 'durable.ts')
-    expect(titles(hint(root))).toEqual(['Hint for task 2b, durable.ts'])
+    expect(titles(hint(root))).toEqual(bothOf('2b, durable.ts'))
   })
 
   test('gets the earlier task that a result blames, until the code changes', async () => {
     const root = withPages(await readerAt('5b.4'))
-    blame(root, '5b.4', '5a.6', 'election.ts')
-    expect(hint(root)).toMatch(/^Hint for task 5a\.6, election\.ts [\s\S]*solve election\.ts$/)
     change(root, 'election.ts')
-    expect(titles(hint(root))).toEqual(['Hint for task 5b.4, follower.ts'])
+    blame(root, '5b.4', '5a.6', 'election.ts')
+    expect(hint(root)).toMatch(/^Hint 1 for task 5a\.6, election\.ts: [\s\S]*solve election\.ts$/)
+    change(root, 'election.ts')
+    expect(titles(hint(root))).toEqual(bothOf('5b.4, follower.ts'))
     blame(root, '5a.5', '5a.5', 'election.ts')
-    expect(titles(hint(root)), 'a check by name').toEqual(['Hint for task 5a.5, election.ts'])
+    expect(titles(hint(root)), 'a check by name').toEqual(bothOf('5a.5, election.ts'))
   })
 
   test('keeps a failing task while they edit another file, and gets all tasks if none is known to fail', async () => {
     const root = withPages(await readerAt('5b.4'))
     for (const file of ['follower.ts', 'indexes.ts']) change(root, file)
-    expect(titles(hint(root))).toHaveLength(2)
+    expect(titles(hint(root))).toHaveLength(4)
     expect(hint(root)).toMatch(/minikv solve$/)
     blame(root, '5b.4', '5b.4', 'indexes.ts')
     change(root, 'follower.ts')
-    expect(titles(hint(root))).toEqual(['Hint for task 5b.4, indexes.ts'])
+    expect(titles(hint(root))).toEqual(bothOf('5b.4, indexes.ts'))
   })
 
   test("gets no later checkpoint's hint for their own step, and no solve for a task ahead", async () => {
     const root = withPages(await readerAt('5b.5'))
-    expect(titles(hintAt(root, '5b'))).toEqual(['Hint for task 5b.5, follower.ts'])
-    expect(hintAt(root, '5c')).toMatch(/^Hint for task 5c, turn\.ts [\s\S]*minikv compare 5c$/)
+    expect(titles(hintAt(root, '5b'))).toEqual(bothOf('5b.5, follower.ts'))
+    expect(hintAt(root, '5c')).toMatch(/^Hint 1 for task 5c, turn\.ts: [\s\S]*minikv compare 5c$/)
   })
 
   test('gets the folds that the page shows to them, and no others', async () => {
     const root = withPages(await readerAt('5b.8'))
     expect(titles(hint(root))).toEqual([
-      'Hint for task 5b.8, commit.ts',
+      ...bothOf('5b.8, commit.ts'),
       "Hint for checkpoint 5b.8: a check fails that isn't about old entries",
     ])
-    expect(titles(hintAt(root, '5a.7'))).toEqual(['Hint for task 5a.7, election.ts'])
+    expect(titles(hintAt(root, '5a.7'))).toEqual(bothOf('5a.7, election.ts'))
+  })
+
+  test('is not advised to solve a file that has our code', async () => {
+    const root = withPages(await readerAt('5b.4'))
+    solve(root)
+    expect(hint(root)).toMatch(/minikv compare$/)
+    change(root, 'indexes.ts')
+    expect(hint(root)).toMatch(/minikv compare\n.*minikv solve indexes\.ts$/)
   })
 
   test('is sent to the page at a checkpoint without a task', async () => {
@@ -126,7 +147,7 @@ describe('a reader who writes the core', () => {
       failureOf('5b.5'),
       { step: '5b.4', passed: true, checks: [] },
     ]
-    expect(reports.map((report) => hintsBelow(report, hints).length)).toEqual([1, 1, 0, 0, 0, 0])
+    expect(reports.map((report) => hintsBelow(report, hints).length)).toEqual([2, 2, 0, 0, 0, 0])
   })
 })
 

@@ -106,11 +106,11 @@ function waitForOutput(pattern: RegExp): Promise<void> {
 }
 
 test("the watcher's keys begin, stay at an unwritten task, solve it after a question, continue, and quit", async () => {
-  const root = startedAt('1b.1')
+  const root = withPages(startedAt('1b.1'))
   const { stdin, watching, press } = watchInTerminal(root)
   await press('n', /place: +chapters\/minikv\/channel\.ts:\d+\n.*n next/)
   expect(output).not.toMatch(/✗|earlier (?:step|checkpoint)/)
-  await press('n', /You stay at checkpoint 1b\.1/)
+  await press('n', /You stay at checkpoint 1b\.1.*q quit\n$/s)
   await press('s', /Press s again/)
   expect(readFolder(root)['channel.ts']).toContain('TODO')
   await press('s', /now has our code.*The checks of checkpoint 1b\.1 pass/s)
@@ -120,16 +120,57 @@ test("the watcher's keys begin, stay at an unwritten task, solve it after a ques
   expect(stdin.setRawMode.mock.calls).toEqual([[true], [false]])
 })
 
+test('s names the file that the failure blames, and replaces only that one', async () => {
+  const root = withPages(await readerAt('2a.1'))
+  writeFiles(join(root, MINE), otherCoreAt('2a.1'))
+  edit(root, 'channel.ts', () => 'export class Channel { async send() {}; async receive() { return [] } }\n')
+  const passing = readFolder(root)['write-ahead.ts']
+  const { press } = watchInTerminal(root)
+  await waitForOutput(/place: +chapters\/minikv\/channel\.ts.*q quit\n$/s)
+  await press('s', /^Press s again to back up your channel\.ts, and replace it with ours\.\n$/)
+  await press('s', /channel\.ts now has our code/)
+  expect(readFolder(root)['write-ahead.ts']).toBe(passing)
+})
+
+test('a save ends the question of s, and one that is asked during a run is repeated below the report', async () => {
+  const root = withPages(await readerAt('1b.1'))
+  const { press } = watchInTerminal(root)
+  await press('s', /Press s again.*place: .*q quit\nPress s again[^\n]*\n$/s)
+  output = ''
+  const attempt = edit(root, 'channel.ts', (text) => `${text}let = = 1\n`)
+  await waitForOutput(/no check could run.*q quit\n$/s)
+  await press('s', /^Press s again/)
+  expect(readFolder(root)['channel.ts']).toBe(attempt)
+})
+
+test('x begins the task again after y, and pasted text is no key', async () => {
+  const root = withPages(await readerAt('1b.1'))
+  const stub = readFolder(root)['channel.ts']
+  const attempt = edit(root, 'channel.ts', (text) => `${text}let = = 1\n`)
+  const { stdin, press } = watchInTerminal(root)
+  await waitForOutput(/q quit\n$/)
+  stdin.write('xy')
+  await press('x', /^Reset channel\.ts to the beginning of checkpoint 1b\.1\? .*\(y\/n\)\n$/)
+  await press('n', /^\nNothing was reset\.\n/)
+  expect(readFolder(root)['channel.ts']).toBe(attempt)
+  await press('x', /\(y\/n\)/)
+  await press('y', /saved as \S+channel\.ts\.mine-backup/)
+  expect(readFolder(root)).toMatchObject({ 'channel.ts': stub, 'channel.ts.mine-backup': attempt })
+})
+
 test('h and l leave a run alone, and the hint stays below the failing reports of its task', async () => {
   const root = withPages(await readerAt('1b.1'))
   const { press } = watchInTerminal(root)
-  await press('h', /Hint for task 1b\.1.*minikv solve\n.*place: +\S+\n\nHint for task 1b\.1.*q quit\n$/s)
+  await press('h', /Hint 1 for task 1b\.1.*press h\n.*place: +\S+\n\nHint 1 for task 1b\.1.*q quit\n$/s)
+  expect(output).not.toContain('Hint 2')
   expect(output, 'the run has not begun again').not.toMatch(/^Checkpoint 1b\.1:/m)
+  await press('h', /^\nHint 2 for task 1b\.1.*minikv solve\n.*q quit\n$/s)
+  await press('h', /^\nHint 1 for task 1b\.1/)
   await press('l', /> ✗ 1b\.1 .*You are at checkpoint 1b\.1.*q quit\n$/s)
   expect(output, 'the watcher is running already').not.toContain('To continue')
   output = ''
   edit(root, 'channel.ts', (text) => `${text}let = = 1\n`)
-  await waitForOutput(/no check could run.*\n\nHint for task 1b\.1.*q quit\n$/s)
+  await waitForOutput(/no check could run.*\n\nHint 1 for task 1b\.1.*q quit\n$/s)
   output = ''
   writeFiles(join(root, MINE), otherCoreAt('1b.1'))
   await waitForOutput(/Checkpoint 1b\.1 passes.*q quit\n$/s)
@@ -139,32 +180,36 @@ test('h and l leave a run alone, and the hint stays below the failing reports of
 test('a failure and the hint below it fit in 80 × 24', async () => {
   const root = withPages(await readerAt('1b.1'))
   const { press } = watchInTerminal(root)
-  await press('h', /place: .*Hint for task 1b\.1.*q quit\n$/s)
+  await press('h', /place: .*Hint 1 for task 1b\.1.*q quit\n$/s)
+  await press('h', /Hint 2/)
   output = ''
   edit(root, 'channel.ts', () => 'export class Channel { async send() {}; async receive() { return [] } }\n')
   await waitForOutput(/rerun: .*q quit\n$/s)
   const screen = output.split('\n').slice(-24).join('\n')
-  expect(screen).toMatch(/^✗ .*\nInput: .*\nActual: .*\nExpected: .*\nrerun: .*\nHint for task 1b\.1/ms)
+  expect(screen).toMatch(/^✗ .*\nInput: .*\nActual: .*\nExpected: .*\nrerun: .*\nHint 2 for task 1b\.1/ms)
 })
 
-test('hints that would leave no room for a failure are not repeated below it', async () => {
+test('a hint that would leave no room for a failure is not repeated below it', async () => {
   const root = withPages(startedAt('7e'))
   const { press } = watchInTerminal(root)
-  await press('h', /Hint 3 for step 7e.*q quit\n$/s)
+  await waitForOutput(/q quit\n$/)
+  Object.assign(process.stdout, { columns: 40, rows: 20 })
+  await press('h', /Hint 1 for step 7e.*q quit\n$/s)
   output = ''
   edit(root, 'main.ts', (text) => `${text}let = = 1\n`)
   await waitForOutput(/✗.*q quit\n$/s)
-  expect(output.split('\n').slice(-24).join('\n')).toMatch(/^✗ .*Unexpected "="/ms)
+  expect(output).toMatch(/^✗ .*Unexpected "="/ms)
+  expect(output).not.toContain('Hint')
 })
 
 test('a reader who writes everything has the keys h, l, r and q, and sees no hint unasked', async () => {
   const root = withPages(startedAt('1a'))
   edit(root, 'main.ts', (text) => `${text}export const mine = 1\n`)
   const { stdin, watching, press } = watchInTerminal(root)
-  await waitForOutput(/\nA save runs the checks\. {3}h hint {3}l list {3}r run {3}q quit\n$/)
+  await waitForOutput(/\nSave to check\. {3}h hint {3}l list {3}r run {3}q quit\n$/)
   expect(output).not.toContain('Hint')
   await press('s', /^$/)
-  await press('h', /^\nHint for checkpoint 1a\.1: why not readline\?.*minikv compare\nA save/s)
+  await press('h', /^\nHint for checkpoint 1a\.1: why not readline\?.*minikv compare\nSave/s)
   await press('r', /^Checkpoint 1a\.1:.*\nrerun: .*\n\nHint for checkpoint 1a\.1.*q quit\n$/s)
   stdin.write('q')
   await watching

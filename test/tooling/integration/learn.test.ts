@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { findExercise, readBook } from '../../../chapters/commands/contents/exercises.ts'
+import { readBook } from '../../../chapters/commands/contents/exercises.ts'
 import type { CheckReport } from '../../../chapters/commands/exercise-runner/report.ts'
-import { readHints, readSolution } from '../../../chapters/commands/learn/page.ts'
+import { helpForExercise } from '../../../chapters/commands/hint/page-help.ts'
 import { begin, type Effect, type Session, step } from '../../../chapters/commands/learn/session.ts'
+import { readSolution } from '../../../chapters/commands/learn/solution.ts'
 import { gateRuns } from '../../harness/exhaustive.ts'
 
 const lessons = [
@@ -135,13 +136,13 @@ describe('a learn session', () => {
     expect(messagesIn(session.press('s'))).toContain("1.1 isn't done yet")
   })
 
-  test('h shows the hints in order, until none is left', () => {
+  test('h shows the hints in order, and then begins again', () => {
     const session = new SessionDriver()
     expect(session.press('h')).toEqual([{ kind: 'show hint', exercise: '1.1', hint: 1 }])
     expect(session.press('h')).toEqual([{ kind: 'show hint', exercise: '1.1', hint: 2 }])
-    expect(messagesIn(session.press('h'))).toContain('That was the last hint')
-    session.press('n')
-    expect(messagesIn(session.press('h'))).toContain('1.2 has no hints')
+    expect(session.press('h')).toEqual([{ kind: 'show hint', exercise: '1.1', hint: 1 }])
+    session.save('1.3')
+    expect(session.press('h'), 'for another exercise').toEqual([{ kind: 'show hint', exercise: '1.3', hint: 1 }])
   })
 
   test('output that was requested during a run is repeated below the report', () => {
@@ -152,7 +153,9 @@ describe('a learn session', () => {
     const hints = [1, 2].map((hint) => ({ kind: 'show hint', exercise: '1.1', hint }))
     expect(session.finish('failed').slice(1)).toEqual([...hints, { kind: 'show list' }])
     session.save()
-    expect(session.finish('failed').slice(1), 'the latest hint is repeated while checks fail').toEqual(hints.slice(1))
+    expect(session.finish('failed').slice(1), 'the latest hint is repeated while checks fail').toEqual([
+      { kind: 'repeat hint', exercise: '1.1', hint: 2 },
+    ])
     session.save()
     expect(kinds(session.finish('passed'))).toEqual(['show report', 'say'])
   })
@@ -166,6 +169,15 @@ describe('a learn session', () => {
     session.press('x')
     session.press('n')
     expect(messagesIn(session.finish('failed'))).not.toContain('Reset 1.1')
+  })
+
+  test('a save ends a question, and q quits during one', () => {
+    const session = new SessionDriver()
+    session.press('s')
+    session.save()
+    expect(messagesIn(session.press('s'))).toContain('Press s again')
+    session.press('x')
+    expect(session.press('q')).toEqual([{ kind: 'quit' }])
   })
 
   test('the location of the backup is still shown after the run that follows a reset', () => {
@@ -214,7 +226,7 @@ describe('hints and solutions in the terminal', () => {
   gateRuns().each(readBook(root).flatMap((chapter) => chapter.exercises))(
     '$number has three hints and a solution',
     (exercise) => {
-      const hints = readHints(root, findExercise(readBook(root), exercise.number))
+      const { hints } = helpForExercise(root, exercise, 'press s')
       expect(hints.map((hint) => /^Hint (\d)/.exec(hint.title)?.[1])).toEqual(['1', '2', '3'])
       for (const hint of hints)
         expect(hint.text, 'Markdown links have no targets in a terminal').not.toMatch(/\]\([^)]/)

@@ -5,7 +5,8 @@ import { afterAll, expect, test } from 'vitest'
 import { readFence } from '../../../.vitepress/markdown/fences.ts'
 import { findExercise, readBook } from '../../../chapters/commands/contents/exercises.ts'
 import { filesBelow } from '../../../chapters/commands/files/files.ts'
-import { readHints, readSolution } from '../../../chapters/commands/learn/page.ts'
+import { helpForExercise } from '../../../chapters/commands/hint/page-help.ts'
+import { readSolution } from '../../../chapters/commands/learn/solution.ts'
 import { isPristine } from '../../../chapters/commands/reader-files/stub.ts'
 import { resetExercise } from '../../../chapters/commands/reset.ts'
 import { compareStubs } from '../../../chapters/commands/stubs.ts'
@@ -28,7 +29,7 @@ test('titles, reading paths, hints and solutions are the same', () => {
   const read = (folder: string) => {
     const book = readBook(folder).map(({ exercises }) => exercises.map(({ title, way }) => [title, way]))
     const exercise = exerciseIn(folder)
-    return { book, hints: readHints(folder, exercise), solution: readSolution(folder, exercise) }
+    return { book, hints: helpForExercise(folder, exercise, 'press s').hints, solution: readSolution(folder, exercise) }
   }
   expect(read(clone.root)).toEqual(read(root))
   expect(read(clone.root).hints).toHaveLength(3)

@@ -1,29 +1,9 @@
-/** Reads an exercise's hints and solution for display in a terminal. */
-import { existsSync } from 'node:fs'
+/** Reads an exercise's solution for display in a terminal. */
 import { join } from 'node:path'
 import { ts } from '../compiler/compiler.mjs'
 import type { Exercise } from '../contents/exercises.ts'
-import { findHintFolds } from '../contents/page-hints.ts'
 import { readText } from '../files/text-file.ts'
 import { taggedParts } from '../reader-files/stub.ts'
-import { plainText } from '../terminal/plain-text.ts'
-
-/** One hint of a page. */
-export interface Hint {
-  /** `'Hint 1: where to look'` */
-  readonly title: string
-  readonly text: string
-}
-
-/** Returns the hints of the exercise's page in order, or none if the page does not exist. */
-export function readHints(root: string, exercise: Exercise): readonly Hint[] {
-  const path = join(root, exercise.page)
-  if (!existsSync(path)) return []
-  return findHintFolds(readText(path)).map(({ title, markdown }) => ({
-    title: plainText(title),
-    text: plainText(markdown),
-  }))
-}
 
 /** Returns the reference code of each part that the reader writes, under the name of its file. */
 export function readSolution(root: string, exercise: Exercise): string {

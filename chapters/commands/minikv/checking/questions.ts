@@ -1,0 +1,32 @@
+/** The questions with which minikv's watcher answers the keys `s` and `x`. Each names the files that it would replace. */
+import { labelOf } from '#minikv-checks/step-order'
+import { type Question, resetQuestion } from '../../terminal/question.ts'
+import { requirePosition } from '../core/begin.ts'
+import { filesToRestore } from '../core/reset.ts'
+import type { Step } from '../find-step.ts'
+import { currentHelp } from '../hint.ts'
+import type { ReaderState } from '../progress/state.ts'
+
+export interface QuestionOnFiles extends Question {
+  readonly files: readonly string[]
+}
+
+const LIST = new Intl.ListFormat('en-GB')
+
+/** Asks about the files that the hint would have `solve` replace. Throws an error that says why if there are none. */
+export function askToSolve(root: string, state: ReaderState, checked: Step | undefined): QuestionOnFiles {
+  requirePosition(root, state)
+  const files = currentHelp(root, state, checked).filesToSolve
+  if (files.length === 0)
+    throw new Error(
+      `There is nothing to solve here. To see how our code differs from yours, run npm run minikv compare`,
+    )
+  const text = `Press s again to back up your ${LIST.format(files)}, and replace ${files.length === 1 ? 'it' : 'them'} with ours.`
+  return { action: 'solve', text, files }
+}
+
+/** Asks about the files of the current tasks. Throws an error that says why if there are none. */
+export function askToReset(root: string, { checkpoint }: ReaderState): QuestionOnFiles {
+  const files = filesToRestore(root, checkpoint)
+  return { ...resetQuestion(`${LIST.format(files)} to the beginning of ${labelOf(checkpoint.id)}`), files }
+}
