@@ -249,6 +249,19 @@ test.each([
   expect(await page.locator('#load .next').innerText()).toContain(`The page writes through a, ${reason}`)
 })
 
+test('the load says that no majority is left if one of three nodes is down and another is cut off', async () => {
+  const { page } = await dashboard.open()
+  const overview: Overview = await (await fetch(`${dashboard.site.address}dashboard/cluster`)).json()
+  const nodes = overview.nodes.map(({ report, ...node }) => ({
+    ...node,
+    report: report && { ...report, role: 'follower', isCut: node.id === 'c' },
+  }))
+  await page.route('**/dashboard/cluster', (route) => route.fulfill({ json: { ...overview, nodes } }))
+  await page.goto(dashboard.site.address)
+  await page.getByRole('button', { name: 'Start load' }).click()
+  expect(await page.locator('#load .next').innerText()).toContain('No majority is left')
+})
+
 test('the button beside the load kills the leader', { tags: 'exhaustive' }, async () => {
   const { address, close } = await startNodes(['a', 'b', 'c'], new Map())
   onTestFinished(close)

@@ -145,7 +145,7 @@ function chooseKillTarget({ nodes, from, leader }) {
 
 /** Returns the suggestion for what to do next. */
 function suggestNextStep(cluster, load, target) {
-  const { nodes, sparedMax: toleratedFailures, isPlayground, canPause, engine, hasLeader } = cluster
+  const { nodes, shards, isPlayground, canPause, hasLeader, hasMajority } = cluster
   if (load === undefined) {
     const which = target === undefined ? 'a node' : target.leads ? `the leader, ${target.id},` : target.id
     return [`Write small keys, and read them back. Then kill ${which} and see whether any is lost.`]
@@ -153,11 +153,13 @@ function suggestNextStep(cluster, load, target) {
   if (!load.isWriting) return ['Confirmed writes are read back repeatedly through each node.']
   const partition = describePartition(cluster)
   if (partition !== undefined) return [partition]
-  const gone = nodes.filter(({ report }) => report === undefined).map(({ id }) => id)
-  if (gone.length > 0) {
+  if (!hasMajority) {
+    const where = shards === undefined ? '' : ' in at least one shard'
+    return [`No majority is left${where}: too few nodes can reach each other to confirm a write.`]
+  }
+  if (nodes.some(({ report }) => report === undefined)) {
+    const gone = nodes.filter(({ report }) => report === undefined || report.isCut).map(({ id }) => id)
     const without = `Without ${gone.join(' and ')}, the others`
-    if (engine === undefined && gone.length > toleratedFailures)
-      return [`${without} cannot continue: they are not a majority.`]
     return [hasLeader ? `${without} keep serving.` : `${without} elect a leader.`]
   }
   if (target === undefined) return ['Confirmed writes are read back through each node.']

@@ -1,0 +1,45 @@
+/** Tests what the dashboard's page concludes about the cluster and its own load. No browser is needed. */
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { expect, test } from 'vitest'
+
+const page = join(import.meta.dirname, '../../../solutions/operations/dashboard/page')
+const { clusterState } = await import(pathToFileURL(join(page, 'cluster-state.js')).href)
+
+const UP = {}
+const CUT_OFF = { isCut: true }
+const PAUSED = null
+
+/** Returns node a's overview. Each node has the given fields in its report, or has no report. */
+function overviewOf(reports: Readonly<Record<string, object | null>>) {
+  const usual = { role: 'follower', leader: null, isCut: false, cutFrom: [], connectedTo: [] }
+  const nodes = Object.entries(reports).map(([id, fields]) => ({
+    id,
+    ...(fields && { report: { ...usual, ...fields } }),
+  }))
+  return { from: 'a', nodes }
+}
+
+test.each([
+  ['one of three is paused', true, { a: UP, b: PAUSED, c: UP }],
+  ['two of three are paused', false, { a: UP, b: PAUSED, c: PAUSED }],
+  ['one of three is paused, and one is cut off', false, { a: UP, b: PAUSED, c: CUT_OFF }],
+  ['one of three is paused, and the last link is cut', false, { a: { cutFrom: ['c'] }, b: PAUSED, c: UP }],
+  ['one of three can still reach both others', true, { a: { cutFrom: ['c'] }, b: UP, c: UP }],
+  ['two of four are cut off', false, { a: UP, b: UP, c: CUT_OFF, d: CUT_OFF }],
+  ['one of five is paused, and one is cut off', true, { a: UP, b: PAUSED, c: CUT_OFF, d: UP, e: UP }],
+  ['a voter and a learner are missing', true, { a: { learners: ['d'] }, b: UP, c: CUT_OFF, d: PAUSED }],
+  ['a voter and a removed node are missing', true, { a: { retired: ['d'] }, b: UP, c: CUT_OFF, d: PAUSED }],
+  ['the keys are in etcd', true, { a: { leader: 'etcd' }, b: PAUSED, c: PAUSED }],
+])('if %s, hasMajority is %s', (_, hasMajority, reports) => {
+  expect(clusterState(overviewOf(reports)).hasMajority).toBe(hasMajority)
+})
+
+test('each shard needs a majority of its own nodes', () => {
+  const overview = overviewOf({ a: UP, b: PAUSED, c: CUT_OFF, d: UP, e: UP })
+  const hasMajority = (...placements: readonly string[]) => {
+    const shards = placements.map((ids, shard) => ({ shard, nodes: [...ids], wanted: [...ids] }))
+    return clusterState({ ...overview, shards }).hasMajority
+  }
+  expect([hasMajority('abd', 'cde'), hasMajority('abd', 'abc')]).toEqual([true, false])
+})
