@@ -1,10 +1,13 @@
 /** Tests what the dashboard's page concludes about the cluster and its own load. No browser is needed. */
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { sleep } from '#message-passing/clock'
+import { VirtualClock } from '#message-passing/virtual-clock'
 
 const page = join(import.meta.dirname, '../../../solutions/operations/dashboard/page')
 const { clusterState } = await import(pathToFileURL(join(page, 'cluster-state.js')).href)
+const { Load } = await import(pathToFileURL(join(page, 'load.js')).href)
 
 const UP = {}
 const CUT_OFF = { isCut: true }
@@ -42,4 +45,27 @@ test('each shard needs a majority of its own nodes', () => {
     return clusterState({ ...overview, shards }).hasMajority
   }
   expect([hasMajority('abd', 'cde'), hasMajority('abd', 'abc')]).toEqual([true, false])
+})
+
+test('a load that continues after a reload reports no slowest write, because it has not timed them all', async () => {
+  const clock = new VirtualClock()
+  vi.spyOn(Date, 'now').mockImplementation(() => clock.now())
+  vi.stubGlobal('setTimeout', (callback: () => void, delayMs: number) => clock.schedule(delayMs, callback))
+  onTestFinished(() => {
+    vi.restoreAllMocks()
+    vi.unstubAllGlobals()
+  })
+  const writeBriefly = async (tookMs: number, saved?: string) => {
+    const fetch = () => sleep(clock, tookMs).then(() => ({ ok: true }))
+    const load = new Load({ fetch }, saved)
+    load.start()
+    load.stop()
+    await clock.runUntilIdle()
+    return load
+  }
+  const before = await writeBriefly(30_000)
+  const after = await writeBriefly(10, String(before))
+  expect(before.slowestMs).toBe(30_000)
+  expect(after.confirmed).toBeGreaterThan(before.confirmed)
+  expect(after.slowestMs).toBeUndefined()
 })

@@ -35,8 +35,8 @@ export class Load {
   started = 0
   /** The unconfirmed writes by serial: `sent`, `refused`, or `unknown` if the write may have taken effect. */
   pending = new Map()
-  /** The duration of the slowest write, including retries. */
-  slowestMs = 0
+  /** The duration of the slowest write, including retries. It is unknown if a previous page began the load. */
+  slowestMs
   /** The result of the last verification: how many keys were expected, and which were missing. */
   last = { expected: 0, lost: [] }
   /** The result of the last verification through each node. */
@@ -55,6 +55,7 @@ export class Load {
     this.started = Number(started ?? 0)
     for (const serial of pending?.split('-') ?? []) if (serial !== '') this.pending.set(Number(serial), 'unknown')
     this.#wasWriting = writes === WRITES
+    if (this.started === 0) this.slowestMs = 0
   }
 
   /** Serializes the state that another page needs to resume the load. */
@@ -92,7 +93,7 @@ export class Load {
       const startedMs = Date.now()
       this.pending.set(serial, 'sent')
       await this.#writeUntilConfirmed(serial)
-      this.slowestMs = Math.max(this.slowestMs, Date.now() - startedMs)
+      if (this.slowestMs !== undefined) this.slowestMs = Math.max(this.slowestMs, Date.now() - startedMs)
       await sleep(PACE_MS)
     }
     this.#writers--
