@@ -9,8 +9,8 @@ import { readPage } from '../hint/page-help.ts'
 import { describeFirstTask } from '../progress/route-advice.ts'
 import { invitationToRead } from '../terminal/site-address.ts'
 import { checkpointsOf, findStep, pathOf, type Step } from './find-step.ts'
-import { blamedTask, filesUnlikeOurs, tasksToHelpWith } from './progress/open-tasks.ts'
-import { isCore, tasksIn } from './progress/position.ts'
+import { adviceToSolve, blamedTask, isBlameGuessed, solvableFiles, tasksToHelpWith } from './progress/open-tasks.ts'
+import { isCore } from './progress/position.ts'
 import type { ReaderState } from './progress/state.ts'
 
 /** A hint from one of minikv's pages. */
@@ -38,7 +38,9 @@ export function currentHelp(root: string, state: ReaderState, checked?: Step): C
   const step = checked ?? state.checkpoint
   if (!isCore(state.position)) return helpOf(root, state, step, hintsForEverything(root, step))
   const [checkpoint = step] = checkpointsOf(narrowed(state, step))
-  return helpOf(root, state, checkpoint, hintsForCore(root, checkpoint, tasksToHelpWith(root, state, checkpoint)))
+  const tasks = tasksToHelpWith(root, state, checkpoint)
+  const hints = hintsForCore(root, checkpoint, tasks, isBlameGuessed(root, state, checkpoint))
+  return helpOf(root, state, checkpoint, hints, tasks)
 }
 
 /** Returns all hints of a step that the reader has named. Until they have chosen a way, tasks come before folds. */
@@ -47,7 +49,7 @@ export function helpAt(root: string, state: ReaderState, named: Step): Checkpoin
   const tasks = checkpointsOf(step).flatMap(({ id }) => tasksOf(id))
   const isUndecided = state.kind === 'unstarted' || state.kind === 'started'
   const usesTasks = isCore(state.position) || (isUndecided && tasks.length > 0)
-  return helpOf(root, state, step, usesTasks ? hintsForCore(root, step, tasks) : hintsForEverything(root, step))
+  return helpOf(root, state, step, usesTasks ? hintsForCore(root, step, tasks) : hintsForEverything(root, step), tasks)
 }
 
 /** Returns those of the hints that belong below this report. A failure that blames no task is one of its checkpoint. */
@@ -64,7 +66,7 @@ function narrowed({ checkpoint }: ReaderState, step: Step): Step {
 }
 
 /** Returns the tasks' hints, and the folds that the page shows to every reader at their checkpoints, or else at the step. */
-function hintsForCore(root: string, step: Step, tasks: readonly Task[]): readonly CheckpointHint[] {
+function hintsForCore(root: string, step: Step, tasks: readonly Task[], isGuess = false): readonly CheckpointHint[] {
   const ids = new Set(tasks.map(({ checkpoint }) => checkpoint))
   const checkpoints = tasks.length === 0 ? checkpointsOf(step) : [...ids].map(findStep)
   return checkpoints.flatMap((checkpoint) => {
@@ -72,7 +74,8 @@ function hintsForCore(root: string, step: Step, tasks: readonly Task[]): readonl
     const own = tasks.filter((task) => task.checkpoint === checkpoint.id)
     const ofTasks = own.flatMap((task) => {
       const folds = findTaskHints(page, task.checkpoint, task.file)
-      return folds.map((fold) => ({ ...hintOf(fold, `task ${task.checkpoint}, ${task.file}`), checkpoint, task }))
+      const subject = `task ${task.checkpoint}, ${task.file}${isGuess ? ' (our guess)' : ''}`
+      return folds.map((fold) => ({ ...hintOf(fold, subject), checkpoint, task }))
     })
     return [...ofTasks, ...foldsOf(page.replace(FOR_WRITING_EVERYTHING, ''), checkpoint)]
   })
@@ -91,14 +94,20 @@ function pageOf(root: string, { page }: Step): string {
   return readPage(root, `docs/${page}.md`)
 }
 
-function helpOf(root: string, state: ReaderState, step: Step, hints: readonly CheckpointHint[]): CheckpointHelp {
+function helpOf(
+  root: string,
+  state: ReaderState,
+  step: Step,
+  hints: readonly CheckpointHint[],
+  tasks: readonly Task[] = [],
+): CheckpointHelp {
   const whose = isCore(state.position) ? '' : ' for a program of your own design'
   const none = [`${capitalLabelOf(step.id)} has no hint${whose}.`, invitationToRead(root, pathOf(step)), '']
-  const filesToSolve = solvableFiles(root, state, hints)
+  const filesToSolve = solvableFiles(root, state, tasks)
   const remaining = [
     ...(hints.length === 0 ? none : []),
     ...adviceToCompare(state, step),
-    ...solveCommands(state, filesToSolve).map((command) => `To take our code, run ${command}`),
+    ...adviceToSolve(state, filesToSolve),
   ]
   return { hints, remaining, filesToSolve }
 }
@@ -110,19 +119,4 @@ function adviceToCompare(state: ReaderState, step: Step): readonly string[] {
   if (state.kind === 'started' && !isAhead)
     return ['If you write only the core, first get your task with npm run minikv next', compare]
   return [compare]
-}
-
-/** Returns the files of the hints' tasks, unless the reader hasn't reached a task, or already has our code there. */
-function solvableFiles(root: string, state: ReaderState, hints: readonly CheckpointHint[]): readonly string[] {
-  if (state.kind !== 'core') return []
-  const tasks = tasksIn(state.position).filter((task) => hints.some((hint) => hint.task === task))
-  const differing = filesUnlikeOurs(root, state)
-  return [...new Set(tasks.map(({ file }) => file))].filter((file) => differing.includes(file))
-}
-
-/** A bare `solve` replaces the files of all current tasks, so any other selection names its files. */
-function solveCommands({ checkpoint }: ReaderState, files: readonly string[]): readonly string[] {
-  const current = tasksOf(checkpoint.id).map(({ file }) => file)
-  const isAllCurrent = files.length > 0 && files.length === current.length && files.every((it) => current.includes(it))
-  return isAllCurrent ? ['npm run minikv solve'] : files.map((file) => `npm run minikv solve ${file}`)
 }

@@ -115,6 +115,18 @@ describe('a reader who writes the core', () => {
     expect(titles(hintAt(root, '5a.7'))).toEqual(bothOf('5a.7, election.ts'))
   })
 
+  test('is told if the task is only a guess', async () => {
+    const root = withPages(await readerAt('5b.4'))
+    change(root, 'election.ts')
+    const { checks, ...report } = failureOf('5b.4', { checkpoint: '5a.7', file: 'election.ts' })
+    const guessed = checks.map((check) => ({
+      ...check,
+      failure: { text: 'wrong', ...check.failure, isGuess: true as const },
+    }))
+    record(root, { ...report, checks: guessed }, fingerprintOfMine(root))
+    expect(hint(root)).toMatch(/^Hint 1 for task 5a\.7, election\.ts \(our guess\): [\s\S]*solve election\.ts$/)
+  })
+
   test('is not advised to solve a file that has our code', async () => {
     const root = withPages(await readerAt('5b.4'))
     solve(root)

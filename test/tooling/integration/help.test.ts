@@ -171,7 +171,7 @@ describe("a lesson's watcher", () => {
 
   test.for([
     [24, 'is left out', /^✗ .*q quit\nReset [^\n]*\n$/ms],
-    [50, 'is repeated', /^✗ .*q quit\n\nHint 2 .*\nReset [^\n]*\n$/ms],
+    [80, 'is repeated', /^✗ .*q quit\n\nHint 2 .*\nReset [^\n]*\n$/ms],
   ] as const)('in %i rows, a long hint %s below a failure', async ([rows, , pattern], context) => {
     onlyOnLinux(context, "has util-linux's script")
     plant('>')
@@ -195,7 +195,7 @@ describe("a lesson's watcher", () => {
     const backup = join(root, `${BREAKER}.mine-backup`)
     symlinkSync(join(root, 'missing/folder'), backup)
     onTestFinished(() => rmSync(backup))
-    expect(await press('y', /ENOENT/)).toMatch(/^\S+ can't be reset, and was not\schanged: /)
+    expect(await press('y', /ENOENT/)).toMatch(/^\S+ can't be reset, and was not changed:\s/)
     expect(clone.read(BREAKER)).toBe(mine)
     await after(() => plant('>'), /q quit/)
   })

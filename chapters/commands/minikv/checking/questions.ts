@@ -19,7 +19,7 @@ export function askToSolve(root: string, state: ReaderState, checked: Step | und
   const files = currentHelp(root, state, checked).filesToSolve
   if (files.length === 0)
     throw new Error(
-      `There is nothing to solve here. To see how our code differs from yours, run npm run minikv compare`,
+      'There is nothing to solve here. To see how our code differs from yours, run npm run minikv compare',
     )
   const text = `Press s again to back up your ${LIST.format(files)}, and replace ${files.length === 1 ? 'it' : 'them'} with ours.`
   return { action: 'solve', text, files }

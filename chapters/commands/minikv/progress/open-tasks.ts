@@ -38,6 +38,21 @@ export function filesUnlikeOurs(
   return [...files].filter((file) => !hasOurCode(file, sources.get(file)))
 }
 
+/** Returns the files of these tasks, unless the reader hasn't reached a task, or already has our code there. */
+export function solvableFiles(root: string, state: ReaderState, tasks: readonly Task[]): readonly string[] {
+  if (state.kind !== 'core') return []
+  const reached = tasksIn(state.position).filter((task) => tasks.includes(task))
+  return filesUnlikeOurs(root, state).filter((file) => reached.some((task) => task.file === file))
+}
+
+/** Returns the lines that offer our code for these files. A bare `solve` replaces those of all current tasks. */
+export function adviceToSolve({ checkpoint }: ReaderState, files: readonly string[]): readonly string[] {
+  const current = tasksOf(checkpoint.id).map(({ file }) => file)
+  const isAllCurrent = files.length > 0 && files.length === current.length && files.every((it) => current.includes(it))
+  const advice = 'To take our code, run npm run minikv solve'
+  return isAllCurrent ? [advice] : files.map((file) => `${advice} ${file}`)
+}
+
 /** Returns the task that a failure among these checks blames. */
 export function blamedTask(checks: readonly CheckReport[]): Task | undefined {
   const blamed = blamingFailure(checks)?.task
