@@ -12,6 +12,7 @@ import { starterOf } from '../../chapters/commands/reader-files/starters.ts'
 import { resetChallenge } from '../../chapters/commands/reset.ts'
 import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
+import { expectLevelsToFollowHelper } from './challenge-helper.ts'
 import { design, openChallenge, paste, problemIs, solutionWith, summaryIs } from './challenge-page.ts'
 import { openExample, replaceCode, resultOf, run, visit } from './example-reader.ts'
 import { inBrowser } from './in-browser.ts'
@@ -170,14 +171,7 @@ test('the levels follow saves from the page and from another editor, until the c
   await summaryIs(page, /^All \d+ levels pass$/)
   await page.locator('.page-standing .dot.passed').waitFor()
   expect(readProgress(site.root).echo?.state).toBe('passed')
-
-  site.write('chapters/challenges/handlers.ts', wrong)
-  await page.getByRole('button', { name: 'Run again' }).click()
-  await expect.poll(() => readProgress(site.root).echo, { timeout: 60_000 }).toMatchObject({ levels: [] })
-  site.write('chapters/challenges/handlers.ts', design('echo/direct'))
-  await page.getByRole('button', { name: 'Run from here' }).click() // level 1 failed with the other helper
-  await summaryIs(page, /^All \d+ levels pass$/)
-  await page.locator('.page-standing .dot.passed').waitFor()
+  await expectLevelsToFollowHelper(page, site.root, 'chapters/challenges/handlers.ts')
   await chooseFromMenu(page, 'Earlier versions')
   await page.locator('.editor-own li').first().waitFor()
 
