@@ -225,7 +225,7 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
       )
   }),
 
-  contract('5a.7', (probe, election, { follows, deposedWaits, othersDont }) => {
+  contract('5a.7', (probe, election, { follows, deposedWaits, othersDont, winnerKeepsTimer }) => {
     for (const setup of nonLeadersAt(probe)) {
       const node = new FakeNode(probe, election, setup)
       const { hasRestartedTimer } = node.handle('onHeartbeat', 'c')
@@ -255,6 +255,13 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
         )
       else othersDont(!hasRestartedTimer, 'leave the timer running, because the node was not the leader')
     }
+    // A node that wins within `startElection` is the only member, so no follower waits for its heartbeat.
+    const candidate = new FakeNode(probe, election)
+    candidate.handle('startElection')
+    winnerKeepsTimer(
+      !candidate.handle('onVote', 'b').hasDelayedHeartbeat,
+      'not call node.restartTimer() after node.becomeLeader(), which has set the timer for the first heartbeat',
+    )
   }),
 
   contract('5b.7', (probe, election, { saysEnd, recentLog }) => {

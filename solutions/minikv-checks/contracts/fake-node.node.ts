@@ -40,6 +40,8 @@ export interface Effects {
   readonly sent: { readonly to: string; readonly term: number; readonly body: Body }[]
   hasRestartedTimer: boolean
   hasWon: boolean
+  /** Whether a restart has replaced the timer that `becomeLeader` set for the first heartbeat. */
+  hasDelayedHeartbeat: boolean
   /** Whether the role, the term, the vote and the timer are as before. */
   isUnchanged: boolean
 }
@@ -79,10 +81,12 @@ export class FakeNode implements ElectionNode {
   becomeLeader(): void {
     this.role = { name: 'leader' }
     this.#effects.hasWon = true
+    this.#effects.hasDelayedHeartbeat = false
   }
 
   restartTimer(): void {
     this.#effects.hasRestartedTimer = true
+    this.#effects.hasDelayedHeartbeat = this.#effects.hasWon
   }
 
   send(to: string, body: Body): void {
@@ -136,15 +140,16 @@ export class FakeNode implements ElectionNode {
 }
 
 function noEffects(): Effects {
-  return { sent: [], hasRestartedTimer: false, hasWon: false, isUnchanged: true }
+  return { sent: [], hasRestartedTimer: false, hasWon: false, hasDelayedHeartbeat: false, isUnchanged: true }
 }
 
-function describeEffects({ sent, hasRestartedTimer, hasWon }: Effects): string {
+function describeEffects({ sent, hasRestartedTimer, hasWon, hasDelayedHeartbeat }: Effects): string {
   const texts = sent.map(({ body, term }) => `${show(body)} in term ${term}`)
   const receiversOf = (text: string) => sent.filter((_, at) => texts[at] === text).map(({ to }) => to)
+  const timer = hasRestartedTimer ? 'restarted its timer' : 'did not restart its timer'
+  const win = hasWon ? ['called becomeLeader'] : []
   return listOf([
     `sent ${[...new Set(texts)].map((text) => `${text} to ${receiversOf(text).join(', ')}`).join(' and ') || 'nothing'}`,
-    hasRestartedTimer ? 'restarted its timer' : 'did not restart its timer',
-    ...(hasWon ? ['called becomeLeader'] : []),
+    ...(hasDelayedHeartbeat ? [...win, `then ${timer}`] : [timer, ...win]),
   ])
 }

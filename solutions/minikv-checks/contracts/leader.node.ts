@@ -20,6 +20,7 @@ import { type Probe, show } from '#minikv-checks/contracts/probe.node'
 import { COMMIT_MISTAKES } from '#minikv-checks/contracts/raft-mistakes'
 import { betweenInstances, checkTwoInstances } from '#minikv-checks/contracts/shared-state.node'
 import { countOf } from '#minikv-checks/contracts/wording'
+import { hasReached } from '#minikv-checks/step-order'
 
 const LAST_INDEX = 3
 /** Where the leader's log ends, and the indexes that replies name. In the second, they differ in their number of digits. */
@@ -42,10 +43,11 @@ const reads = contractsOf<typeof Reads>('read-queue.ts')
 function reply(probe: Probe, rules: typeof IndexRules, follower: Indexes, accepted: boolean, index: number): Indexes {
   const before = { ...follower }
   const kind = accepted ? 'confirms' : 'rejects'
+  // The reader's replies have no `accepted` before 5b.4, but a solution that is ahead reads it.
+  const shown = hasReached(probe.position, '5b.4') ? { accepted, index } : { index }
   probe.begin(
     'onAppendReply',
-    () =>
-      `the leader has ${show(before)} for a follower, which ${kind} an append with the reply ${show({ accepted, index })}`,
+    () => `the leader has ${show(before)} for a follower, which ${kind} an append with the reply ${show(shown)}`,
   )
   probe.attempt(() => rules.onAppendReply(follower, { type: 'appendReply', accepted, index }))
   probe.note(() => `the follower object now holds ${show(follower)}`)
@@ -164,7 +166,7 @@ function checkTwoQueues(probe: Probe, ReadQueue: typeof Reads.ReadQueue, promptl
 
 /** The checks of the indexes, the commit rule and reads. */
 export const LEADER_CONTRACTS: readonly Contract[] = [
-  indexes('5b.3', (probe, rules, { assumes, highest }) => {
+  indexes('5b.3', (probe, rules, { assumes, highest, keepsNext }) => {
     for (const last of range(0, LAST_INDEX)) {
       const initial = probe.call('initialIndexes', `a new leader whose log ends at index ${last}`, () =>
         rules.initialIndexes(last),
@@ -184,6 +186,12 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
           follower.matchIndex === expected,
           `end with follower.matchIndex ${expected}, the higher of its old value and the reply's index, because a reply can be late`,
         )
+        // Every reply here is below `nextIndex`, where 5b.4's rule agrees. No scenario of 5b.3 makes one arrive late.
+        if (index >= before.matchIndex)
+          keepsNext(
+            follower.nextIndex === before.nextIndex,
+            `leave follower.nextIndex at ${before.nextIndex}, because the leader has already sent the entries before that index, whether or not they are confirmed`,
+          )
       }
     }
   }),

@@ -151,8 +151,16 @@ export const ELECTION_TASKS = [
           'Once nodes have logs, a candidate that cannot win could keep restarting the timer of the only node that can, which prolongs the time without a leader.',
         lesson: '#rule-timer',
       },
+      {
+        name: 'winnerKeepsTimer',
+        fault: 'The winner of an election restarted its timer.',
+        text: "When another node's vote wins the election, `onVote` does not restart the timer after `node.becomeLeader()`.",
+        reason:
+          'becomeLeader sets the timer for an immediate heartbeat, so a restart delays that heartbeat by a whole election timeout, and another node may campaign first and depose the new leader.',
+        lesson: '#rule-timer',
+      },
     ],
     context:
-      '`Raft` calls `onHeartbeat` for each append of the current term. A node has only one timer. While it leads, `Raft` sets that timer for the next heartbeat, at most 100 ms away.',
+      '`Raft` calls `onHeartbeat` for each append of the current term. A node has only one timer. While it leads, `Raft` sets that timer for the next heartbeat, at most 100 ms away. That begins when your `onVote` calls `node.becomeLeader()`, so check that function too.',
   },
 ] as const satisfies readonly Task[]

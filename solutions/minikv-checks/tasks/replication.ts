@@ -61,6 +61,15 @@ export const REPLICATION_TASKS = [
           'The leader counts copies by matchIndex, so a value that is too high acknowledges writes that a crash can lose, and one that is too low keeps clients waiting.',
         lesson: '#rule-match-index',
       },
+      {
+        name: 'keepsNext',
+        fault: 'A reply changed which entry the leader sends next.',
+        text: "A reply leaves `nextIndex` where the sender put it. The Raft paper's `nextIndex = matchIndex + 1` doesn't fit here, because our leader sends further entries before the earlier ones are confirmed.",
+        reason:
+          'A lower nextIndex resends entries that are still on their way, and a higher one skips entries, so the follower would execute a command twice or miss one.',
+        lesson: '#rule-match-index',
+        until: '5b.4',
+      },
     ],
     context:
       'The leader calls `initialIndexes` for each follower when it is elected, and `onAppendReply` with each reply. Change `follower` in place. The code that sends entries moves `nextIndex` past them.',

@@ -81,6 +81,7 @@ export const MISTAKES: Readonly<Record<string, Readonly<Record<string, Edit | nu
     follows: ['node.role = { leader,', 'node.state.setTerm(node.state.term); node.role = { leader,'],
     deposedWaits: ['if (wasLeader)', 'if (node.role.name === "leader")'],
     othersDont: ['if (wasLeader)', ''],
+    winnerKeepsTimer: ['node.becomeLeader();', '{ node.becomeLeader(); node.restartTimer(); }'],
   },
   '5b.3 follower.ts': {
     appends: ['append.entries.forEach', 'append.entries.toReversed().forEach'],
@@ -90,6 +91,7 @@ export const MISTAKES: Readonly<Record<string, Readonly<Record<string, Edit | nu
   '5b.3 indexes.ts': {
     assumes: ['matchIndex: 0', 'matchIndex: lastIndex'],
     highest: ['&& index > follower.matchIndex', ''],
+    keepsNext: ['follower.nextIndex <= follower.matchIndex', 'true'],
   },
   '5b.3 commit.ts': {
     median: ['-Infinity', '0'],
