@@ -251,7 +251,7 @@ describe('a reply at 5b.3', { timeout: 120_000 }, () => {
     expect(await checkWithLine(line)).toBeUndefined()
   })
 
-  test("must not move nextIndex by the paper's rule, which 5b.4 then judges", async () => {
+  test("must not move nextIndex by the paper's rule, until 5b.4 replaces that clause", async () => {
     const line = 'follower.nextIndex = follower.matchIndex + 1'
     expect((await checkWithLine(line))?.violation?.clause).toBe('keepsNext')
     expect(await checkWithLine(line, '5b.4')).toBeUndefined()
