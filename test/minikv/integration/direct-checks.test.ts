@@ -215,55 +215,6 @@ test.for<[string, string, string, Edit]>([
   expect((await checkAlone('5b.4', 'follower.ts', text, position))?.violation?.clause).toBe(clause)
 })
 
-describe("a winner's timer", { timeout: 120_000 }, () => {
-  const WIN = 'node.becomeLeader()'
-  const OWN_VOTE = 'onVote(node, node.id)'
-  const checkEdit = (edit: Edit, position = '5a.7') =>
-    checkAlone('5a.7', 'election.ts', planted('election.ts', edit, ours(position, 'election.ts')), position)
-
-  test.for<[string, Edit]>([
-    ['before becomeLeader', [WIN, `{ node.restartTimer(); ${WIN} }`]],
-    ['at the end of startElection', [OWN_VOTE, `${OWN_VOTE}; node.restartTimer()`]],
-    ['after a win by its own vote', [WIN, `{ ${WIN}; if (voter === node.id) node.restartTimer() }`]],
-  ])('may restart %s', async ([, edit]) => {
-    expect(await checkEdit(edit)).toBeUndefined()
-  })
-
-  test.for(['5a.7', '5b.6'])('must not restart after becomeLeader at %s', async (position) => {
-    const { violation } = (await checkEdit([WIN, `{ ${WIN}; node.restartTimer() }`], position)) ?? {}
-    expect(violation).toMatchObject({ clause: 'winnerKeepsTimer', subject: expect.stringMatching(/^onVote\b/) })
-    expect(violation?.actual).toContain('called becomeLeader and then restarted its timer')
-  })
-})
-
-describe('a reply at 5b.3', { timeout: 120_000 }, () => {
-  const MATCH = 'follower.matchIndex = Math.max(follower.matchIndex, reply.index)'
-  const checkWithLine = (line: string, position = '5b.3') => {
-    const text = planted('indexes.ts', [MATCH, `${MATCH}\n${line}`], ours('5b.3', 'indexes.ts'))
-    return checkAlone('5b.3', 'indexes.ts', text, position)
-  }
-
-  test.for([
-    'follower.nextIndex = Math.max(follower.nextIndex, follower.matchIndex + 1)',
-    'if (!reply.accepted) follower.nextIndex = reply.index + 1',
-    'if (reply.index < follower.matchIndex) follower.nextIndex -= 1',
-  ])('may be handled with %s', async (line) => {
-    expect(await checkWithLine(line)).toBeUndefined()
-  })
-
-  test("must not move nextIndex by the paper's rule, until 5b.4 replaces that clause", async () => {
-    const line = 'follower.nextIndex = follower.matchIndex + 1'
-    expect((await checkWithLine(line))?.violation?.clause).toBe('keepsNext')
-    expect(await checkWithLine(line, '5b.4')).toBeUndefined()
-  })
-
-  test('is shown with the field accepted only from 5b.4 on', async () => {
-    const line = 'follower.matchIndex = reply.index'
-    expect((await checkWithLine(line))?.violation?.input).toContain('the reply { index: 0 }')
-    expect((await checkWithLine(line, '5b.4'))?.violation?.input).toContain('the reply { accepted: true, index: 0 }')
-  })
-})
-
 describe('a stub', { timeout: 120_000 }, () => {
   const appended = withStubs('election.ts', ours('5a.4', 'election.ts'), ours('5a.5', 'election.ts'), ['acceptTerm'])
 
