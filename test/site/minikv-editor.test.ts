@@ -161,9 +161,8 @@ test('our solution is offered for the file that the report guesses, and not for 
   tags: 'exhaustive',
   timeout: 120_000,
 }, async () => {
-  await startAt('2a.2')
+  await startAt('2b')
   const { page } = await open('/02-serialization/minikv.html')
-  await press(page, 'Begin 2b')
   await verdict(page, /2b waits/)
   const ours = programAfter(root, '2b')
   const mistake = `$&\nif (bytes.includes('"SET"')) return { records: [], length: 0 }`
