@@ -12,7 +12,7 @@ import { starterOf } from '../../chapters/commands/reader-files/starters.ts'
 import { resetChallenge } from '../../chapters/commands/reset.ts'
 import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
-import { expectLevelsToFollowHelper } from './challenge-helper.ts'
+import { expectLevelsToFollowImport } from './challenge-imports.ts'
 import { design, openChallenge, paste, problemIs, solutionWith, summaryIs } from './challenge-page.ts'
 import { openExample, replaceCode, resultOf, run, visit } from './example-reader.ts'
 import { inBrowser } from './in-browser.ts'
@@ -171,7 +171,7 @@ test('the levels follow saves from the page and from another editor, until the c
   await summaryIs(page, /^All \d+ levels pass$/)
   await page.locator('.page-standing .dot.passed').waitFor()
   expect(readProgress(site.root).echo?.state).toBe('passed')
-  await expectLevelsToFollowHelper(page, site.root, 'chapters/challenges/handlers.ts')
+  await expectLevelsToFollowImport(page, site.root, 'chapters/challenges/handlers.ts')
   await chooseFromMenu(page, 'Earlier versions')
   await page.locator('.editor-own li').first().waitFor()
 

@@ -7,7 +7,7 @@ import { readProgress } from '../../chapters/commands/progress/progress.ts'
 import { design, solutionWith, summaryIs } from './challenge-page.ts'
 
 /** Breaks and repairs the helper from which a passing solution to `echo` re-exports `start`. */
-export async function expectLevelsToFollowHelper(page: Page, root: string, helper: string): Promise<void> {
+export async function expectLevelsToFollowImport(page: Page, root: string, helper: string): Promise<void> {
   writeFileSync(join(root, helper), solutionWith("node.on('echo', () => ({ echo: 'wrong' }))"))
   await page.getByRole('button', { name: 'Run again' }).click()
   await expect.poll(() => readProgress(root).echo, { timeout: 60_000 }).toMatchObject({ levels: [] })
