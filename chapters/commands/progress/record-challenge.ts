@@ -7,7 +7,7 @@ import type { Texts } from '../reader-files/version-folder.ts'
 import { type LevelVerdict, withVerdicts } from './level-progress.ts'
 import { forgetProgress, readProgress, storeOutcome } from './progress.ts'
 import type { ExerciseProgress, Fingerprints } from './progress-record.ts'
-import { fingerprintsIn, isOfOtherCode, readWithImports } from './work-files.ts'
+import { fingerprintsIn, readWithImports } from './work-files.ts'
 
 /** A run of some or all levels of a challenge, with all of their seeds. */
 export interface ChallengeRun {
@@ -33,9 +33,14 @@ export function recordChallenge(root: string, run: ChallengeRun, warn: (message:
   storeOutcome(root, run.name, outcome, warn, { texts: { [mine]: text } })
 }
 
-/** Whether the challenge's file, or a file that it imports, has changed since the record's run. */
+/**
+ * Whether the challenge's file, or a file that it imports, has changed since the record's run. A record without a
+ * fingerprint of such files says nothing about them, so it holds only for a solution that imports none.
+ */
 export function isChallengeStale(root: string, name: string, record: ExerciseProgress | undefined): boolean {
-  return record !== undefined && isOfOtherCode(record, fingerprintsOfChallenge(root, starterOf(name).mine))
+  if (record?.files === undefined) return false
+  const present = fingerprintsOfChallenge(root, starterOf(name).mine)
+  return record.files !== present.files || record.helpers !== present.helpers
 }
 
 /**

@@ -115,7 +115,7 @@ describe('a reader who writes the core', () => {
     expect(titles(hintAt(root, '5a.7'))).toEqual(bothOf('5a.7, election.ts'))
   })
 
-  test('is told if the task is only a guess', async () => {
+  test('sees in the title that the task is only a guess', async () => {
     const root = withPages(await readerAt('5b.4'))
     change(root, 'election.ts')
     const { checks, ...report } = failureOf('5b.4', { checkpoint: '5a.7', file: 'election.ts' })

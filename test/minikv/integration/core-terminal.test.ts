@@ -192,7 +192,6 @@ test('a failure and the hint below it fit in 80 × 24', async () => {
 test('a hint that would leave no room for a failure is not repeated below it', async () => {
   const root = withPages(startedAt('7e'))
   const { press } = watchInTerminal(root)
-  await waitForOutput(/q quit\n$/)
   Object.assign(process.stdout, { columns: 40, rows: 20 })
   await press('h', /Hint 1 for step 7e.*q quit\n$/s)
   output = ''

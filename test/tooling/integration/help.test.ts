@@ -183,7 +183,7 @@ describe("a lesson's watcher", () => {
     expect(screen()).toMatch(pattern)
   })
 
-  test('ignores pasted text, and goes on after a reset that cannot write its backup', async (context) => {
+  test('ignores pasted text, and continues after a reset that cannot write its backup', async (context) => {
     onlyOnLinux(context, "has util-linux's script")
     plant('>')
     const { after, press } = await watch()

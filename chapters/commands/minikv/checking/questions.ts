@@ -1,4 +1,4 @@
-/** The questions with which minikv's watcher answers the keys `s` and `x`. Each names the files that it would replace. */
+/** The questions that minikv's watcher asks after the keys `s` and `x`. Each names the files that it would replace. */
 import { labelOf } from '#minikv-checks/step-order'
 import { type Question, resetQuestion } from '../../terminal/question.ts'
 import { requirePosition } from '../core/begin.ts'
