@@ -169,7 +169,7 @@ test('our solution is offered for the file that the report guesses, and not for 
   const record = ours.get('record.ts')?.replace(/export function recoverRecords.*/, mistake) ?? ''
   local.site.write('chapters/minikv/durable.ts', ours.get('durable.ts') ?? '')
   local.site.write('chapters/minikv/record.ts', record)
-  await page.locator('.minikv-failure', { hasText: /guess is that the mistake is in record\.ts/ }).waitFor()
+  await page.locator('.minikv-failure', { hasText: /mistake\s+is\s+in\s+record\.ts/ }).waitFor()
   await press(page, 'Use our solution')
   await page.getByRole('button', { name: 'Use our record.ts' }).waitFor()
   expect(await page.getByRole('button', { name: 'Use our durable.ts' }).count()).toBe(0)

@@ -49,7 +49,7 @@ export class Core {
     const [failure] = await this.#failuresOf([task, ...earlier], runner)
     if (failure === undefined || failure.isUnwritten) return failure
     if (!this.#differsFromOurs(task.file)) {
-      const { task: _ours, ...unblamed } = failure // the cause is in a file that this one imports
+      const { task: _task, place: _place, ...unblamed } = failure // the cause is in a file that this one imports
       return unblamed
     }
     // A finished function may call a later task's stub.

@@ -73,6 +73,7 @@ describe('if no file differs from ours', () => {
     for (const filter of [undefined, 'record.ts keeps']) {
       expect(await check(root, { step: findStep('2b'), isOurs: false, filter, signal, workers })).toBe(false)
       expect(failureAt(root, '2b')).not.toHaveProperty('task')
+      expect(failureAt(root, '2b')?.place?.file).not.toBe('record.ts')
     }
   })
 

@@ -126,6 +126,8 @@ describe('npm run reset with a checkpoint', () => {
   test('says why there is no task to begin again', async () => {
     const reset = (id: string) => () => filesToRestore(root, findStep(id))
     expect(reset('1b.1')).toThrow('You have no task yet')
+    await beginTask('1b.2')
+    expect(reset('1b')).toThrow('To begin yours again, run npm run reset 1b.2')
     await beginTask('5d')
     expect(reset('5d')).toThrow('Step 5d has no task')
     rmSync(join(root, POSITION))

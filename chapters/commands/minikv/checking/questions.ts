@@ -1,4 +1,5 @@
 /** The questions that minikv's watcher asks after the keys `s` and `x`. Each names the files that it would replace. */
+import { listOf } from '#minikv-checks/contracts/wording'
 import { labelOf } from '#minikv-checks/step-order'
 import { type Question, resetQuestion } from '../../terminal/question.ts'
 import { requirePosition } from '../core/begin.ts'
@@ -11,8 +12,6 @@ export interface QuestionOnFiles extends Question {
   readonly files: readonly string[]
 }
 
-const LIST = new Intl.ListFormat('en-GB')
-
 /** Asks about the files that the hint would have `solve` replace. Throws an error that says why if there are none. */
 export function askToSolve(root: string, state: ReaderState, checked: Step | undefined): QuestionOnFiles {
   requirePosition(root, state)
@@ -21,12 +20,12 @@ export function askToSolve(root: string, state: ReaderState, checked: Step | und
     throw new Error(
       'There is nothing to solve here. To see how our code differs from yours, run npm run minikv compare',
     )
-  const text = `Press s again to back up your ${LIST.format(files)}, and replace ${files.length === 1 ? 'it' : 'them'} with ours.`
+  const text = `Press s again to back up your ${listOf(files)}, and replace ${files.length === 1 ? 'it' : 'them'} with ours.`
   return { action: 'solve', text, files }
 }
 
 /** Asks about the files of the current tasks. Throws an error that says why if there are none. */
 export function askToReset(root: string, { checkpoint }: ReaderState): QuestionOnFiles {
   const files = filesToRestore(root, checkpoint)
-  return { ...resetQuestion(`${LIST.format(files)} to the beginning of ${labelOf(checkpoint.id)}`), files }
+  return { ...resetQuestion(`${listOf(files)} to the beginning of ${labelOf(checkpoint.id)}`), files }
 }

@@ -16,6 +16,8 @@ export function filesToRestore(root: string, { id }: Step): readonly string[] {
     throw refusal('You have no task yet', 'To get your first one, run npm run minikv next')
   const position = requirePosition(root, state)
   const current = position.checkpoint.id
+  if (id !== current && id === position.checkpoint.stepId)
+    throw refusal(`${capitalLabelOf(id)} has several checkpoints`, `To begin yours again, run npm run reset ${current}`)
   if (id !== current) throw refusal(`You are at ${labelOf(current)}, not at ${labelOf(id)}`, start)
   if (!isCore(position)) throw refusal(`${capitalLabelOf(id)} is yours to design`, start)
   const files = currentTasks(position).map(({ file }) => file)
