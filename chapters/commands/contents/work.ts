@@ -21,13 +21,16 @@ export type Work =
     }
   | { readonly kind: 'minikv'; readonly step?: Step }
 
+const ADVICE = 'name a chapter (3), an exercise (3.1), a part (3.1a), a step (3a) or a checkpoint (3a.1)'
+
 const ALL_STEPS: readonly Step[] = [...new Set([...STEPS, ...CHECKPOINTS])]
 
 /**
  * Resolves a chapter (`3`), an exercise (`3.1`), a part (`3.1a`), a step (`3a`), a checkpoint (`3a.1`), `minikv` or a
- * path. A part selects its exercise, because most checks need several parts. Throws an error with the nearest names.
+ * path. A part selects its exercise, because most checks need several parts. Throws an error with the nearest names, or
+ * else with `advice`.
  */
-export function findWork(root: string, book: readonly Chapter[], typed: string): Work {
+export function findWork(root: string, book: readonly Chapter[], typed: string, advice: string = ADVICE): Work {
   const name = typed.toLowerCase()
   if (name === 'minikv') return { kind: 'minikv' }
   if (/[\\/]|\.[a-z]{2,}$/.test(name)) return workAt(book, typed)
@@ -36,7 +39,7 @@ export function findWork(root: string, book: readonly Chapter[], typed: string):
   if (step !== undefined) return { kind: 'minikv', step }
   const exercises = book.flatMap((chapter) => chapter.exercises)
   const exercise = exercises.find(({ number }) => number === name.replace(/[a-z]$/, ''))
-  if (exercise === undefined) throw unknownName(typed, exercises)
+  if (exercise === undefined) throw unknownName(typed, exercises, advice)
   if (name === exercise.number) return { kind: 'exercises', exercises: [exercise] }
   requirePart(root, exercise, name)
   return { kind: 'exercises', exercises: [exercise], part: name }
@@ -85,7 +88,7 @@ function requirePart(root: string, { number, modules }: Exercise, part: string):
     throw new CommandLineError(`exercise ${number} has no part ${part}; try ${[...parts].join(', ')}`)
 }
 
-function unknownName(typed: string, exercises: readonly Exercise[]): CommandLineError {
+function unknownName(typed: string, exercises: readonly Exercise[], advice: string): CommandLineError {
   const name = typed.toLowerCase()
   const numbered = exercises.map(({ number, title }) => ({ id: number, title }))
   const [problem, candidates] = /^\d+[a-z]/.test(name)
@@ -98,6 +101,5 @@ function unknownName(typed: string, exercises: readonly Exercise[]): CommandLine
         ]
   const titles = new Map(candidates.map(({ id, title }) => [id, title]))
   const lines = nearestNames(name, [...titles.keys()]).map((id) => `  ${id.padEnd(5)} ${titles.get(id)}`)
-  const advice = 'name a chapter (3), an exercise (3.1), a part (3.1a), a step (3a) or a checkpoint (3a.1)'
   return new CommandLineError(`${problem}; ${lines.length === 0 ? advice : ['the nearest are:', ...lines].join('\n')}`)
 }

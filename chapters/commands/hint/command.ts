@@ -17,6 +17,8 @@ npm run hint 2       prints its second hint
 npm run hint 6.2 2   prints the second hint for other work: a lesson or an
                      exercise, a checkpoint (5b.3) or a challenge (echo)`
 
+const ADVICE = 'name a lesson or an exercise (6.2), a checkpoint (5b.3) or a challenge (echo)'
+
 const OPTIONS = { help: { type: 'boolean' } } as const
 
 /**
@@ -32,8 +34,7 @@ export function describeHint(root: string, command: string, args: readonly strin
   if (values.help) return USAGE
   const [first, second] = positionals
   const [named, typed = '1'] = second === undefined && isNumber(first) ? [undefined, first] : [first, second]
-  if (isNumber(named))
-    throw new CommandLineError(`"${named}" names no work; name a lesson (6.2), a checkpoint (5b.3) or a challenge`)
+  if (isNumber(named)) throw new CommandLineError(`"${named}" names no work; ${ADVICE}`)
   const number = Number(typed)
   if (!isNumber(typed) || number === 0) throw new CommandLineError(`hints are numbered from 1, but got "${typed}"`)
   const help = helpFor(root, named ?? defaultWork ?? currentWork(root))
@@ -58,7 +59,7 @@ function currentWork(root: string): string {
 function helpFor(root: string, name: string): Help {
   const challenge = readStarters(root).find((starter) => starter.name === name.toLowerCase())
   if (challenge !== undefined) return helpForChallenge(root, challenge.name)
-  const work = findWork(root, readBook(root), name)
+  const work = findWork(root, readBook(root), name, ADVICE)
   if (work.kind === 'minikv') {
     const state = requireState(root)
     if (work.step !== undefined) return helpAt(root, state, work.step)
@@ -66,6 +67,6 @@ function helpFor(root: string, name: string): Help {
   }
   const [exercise] = work.exercises
   if (exercise === undefined || work.chapter !== undefined)
-    throw new CommandLineError(`${name} is a whole chapter; name one of its lessons, exercises or checkpoints`)
+    throw new CommandLineError(`${name} is a whole chapter; ${ADVICE}`)
   return helpForExercise(root, exercise, `press s in npm run learn ${exercise.number}`)
 }

@@ -73,8 +73,8 @@ describe('if no file differs from ours', () => {
     for (const filter of [undefined, 'record.ts keeps']) {
       expect(await check(root, { step: findStep('2b'), isOurs: false, filter, signal, workers })).toBe(false)
       expect(failureAt(root, '2b')).not.toHaveProperty('task')
-      expect(failureAt(root, '2b')?.place?.file).not.toBe('record.ts')
     }
+    expect(failureAt(root, '2b'), 'the direct check by itself').not.toHaveProperty('place')
   })
 
   test("next doesn't advise solve", async () => {

@@ -89,6 +89,7 @@ describe('npm run hint', () => {
     ['6.2 1.7', 'hints are numbered from 1, but got "1.7"'],
     ['6 2', '"6" names no work'],
     ['chapters/06-resilience', 'is a whole chapter'],
+    ['xyzzy', '"xyzzy"; name a lesson or an exercise (6.2)'],
     ['6.99', 'there is no exercise 6.99'],
   ] as const)('%s is refused', ([words, message]) => {
     expect(() => hint(...words.split(' '))).toThrow(message)
