@@ -147,9 +147,9 @@ test('x begins the task again after y, and pasted text is no key', async () => {
   const root = withPages(await readerAt('1b.1'))
   const stub = readFolder(root)['channel.ts']
   const attempt = edit(root, 'channel.ts', (text) => `${text}let = = 1\n`)
-  const { stdin, press } = watchInTerminal(root)
+  const { press } = watchInTerminal(root)
   await waitForOutput(/q quit\n$/)
-  stdin.write('xy')
+  await press('xy', /^$/)
   await press('x', /^Reset channel\.ts to the beginning of checkpoint 1b\.1\? .*\(y\/n\)\n$/)
   await press('n', /^\nNothing was reset\.\n/)
   expect(readFolder(root)['channel.ts']).toBe(attempt)
