@@ -116,3 +116,9 @@ test('a solve that changes nothing names the files that differ from ours, and ca
   expect(readFolder(root)).toMatchObject(ours)
   expect(solve(root).join('\n')).not.toContain('differ')
 })
+
+test('a solve that changes nothing also names a given file that the reader has changed', async () => {
+  const root = await solvedReader()
+  breakStore(root)
+  expect(solve(root).at(-1)).toBe('Given file store.ts has changed. To restore it: npm run minikv next 2b')
+})

@@ -13,6 +13,7 @@ import { hasWritten } from '../progress/records.ts'
 import { programAfter } from '../versions/program.ts'
 import { requirePosition } from './begin.ts'
 import { ChangeSet } from './change-set.ts'
+import { adviceOnChangedFiles } from './given.ts'
 import { withLock } from './lock.ts'
 import { stubOf } from './stub.ts'
 
@@ -40,7 +41,9 @@ export function solve(root: string, ...named: readonly string[]): readonly strin
     const taken = tasks.filter(({ file }) => files.includes(file))
     recordFolder(root) // forgets the pass of a discarded attempt, while the stub still shows that
     changes.commit(hasWritten(state, checkpoint) ? withoutSolved(position, tasks) : withSolved(position, taken))
-    return changesNothing ? [...lines, ...describeDifferences(filesUnlikeOurs(root, state))] : lines
+    if (!changesNothing) return lines
+    const given = adviceOnChangedFiles(root, position)
+    return [...lines, ...describeDifferences(filesUnlikeOurs(root, state)), ...(given === undefined ? [] : [given])]
   })
 }
 
