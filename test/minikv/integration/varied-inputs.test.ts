@@ -153,6 +153,19 @@ const MISTAKES: readonly Mistake[] = [
     ],
     says: /SET x .*1000000 bytes/,
   },
+  ...(['lastTerm', 'lastIndex'] as const).map(
+    (field): Mistake => ({
+      mistake: `votes again for a candidate with a higher ${field}`,
+      step: '5b.7',
+      names: /votes only once/,
+      edit: [
+        'election.ts',
+        'if (votedFor !== null',
+        `if (request.${field} <= logEndOf(node).${field} && votedFor !== null`,
+      ],
+      says: /^Broken promise: .*one leader/,
+    }),
+  ),
   {
     mistake: 'compares last terms as text',
     step: '5b.7',
