@@ -28,14 +28,16 @@ const TERM_PAIRS = [...product([TERM], range(TERM - 1, TERM + 2)), ...product([9
 const ELECTION = { start: 'startElection', count: 'onVote' } as const
 const TRIAL = { start: 'startPreVote', count: 'onPreVote' } as const
 
+type Campaign = typeof ELECTION | typeof TRIAL
+
 const contract = contractsOf<typeof Election>('election.ts')
 
 /** Returns the states that a node can be in at the reader's checkpoint. */
 function setupsAt({ position }: Probe): readonly Setup[] {
   const setups: Setup[] = [{}, { role: 'candidate', votedFor: 'a' }]
   if (hasReached(position, '5a.6')) setups.push({ votedFor: 'c' }, { role: 'leader', votedFor: 'a' })
-  if (hasReached(position, '5a.7')) setups.push({ leader: 'c' })
-  if (hasReached(position, '7c.4')) setups.push({ role: 'precandidate' })
+  if (hasReached(position, '5a.7')) setups.push({ leader: 'c' }, { leader: 'c', votedFor: 'c' })
+  if (hasReached(position, '7c.4')) setups.push({ role: 'precandidate' }, { role: 'precandidate', votedFor: 'c' })
   return setups
 }
 
@@ -68,6 +70,10 @@ function compareLogs(sender: Terms, receiver: Terms): string {
   return `both logs end in the same term, and b's is ${theirs.lastIndex < ours.lastIndex ? 'shorter' : 'at least as long'} (${theirs.lastIndex} against ${ours.lastIndex})`
 }
 
+function describeSilence(silenceMs: number): string {
+  return `performance.now() is ${silenceMs > TIMEOUT_MS ? 'more' : 'less'} than ${TIMEOUT_MS} ms after node.leaderHeardAt`
+}
+
 function expectEnd(log: Terms): string {
   const { lastIndex, lastTerm } = endOf(log)
   return `send lastIndex ${lastIndex} and lastTerm ${lastTerm}: the index and the term of its log's last entry, or 0 for an empty log`
@@ -90,7 +96,7 @@ function askForVote(node: FakeNode, from: string, log: Terms = []): Effects {
 /** Starts an election or a trial, and delivers each voter's answer twice, until the node has a majority. */
 function campaign(
   node: FakeNode,
-  kind: typeof ELECTION | typeof TRIAL,
+  kind: Campaign,
   voters: readonly string[],
   majority: Demand,
   copies: Demand = majority,
@@ -117,9 +123,22 @@ function campaign(
 }
 
 /** Among five members, the answer to one campaign must not count for the next. */
-function campaignTwice(node: FakeNode, kind: typeof ELECTION | typeof TRIAL, demand: Demand): void {
-  campaign(node, kind, ['b'], demand)
-  campaign(node, kind, ['c', 'b'], demand)
+function campaignTwice(node: FakeNode, first: Campaign, second: Campaign, demand: Demand): void {
+  campaign(node, first, ['b'], demand)
+  campaign(node, second, ['c', 'b'], demand)
+}
+
+/** Among five members, the node wins a trial, and then needs two votes, from whichever nodes said yes. */
+function electAfterTrial(node: FakeNode, voters: readonly string[], countsApart: Demand): void {
+  campaign(node, TRIAL, ['b', 'c'], countsApart)
+  for (const [at, voter] of voters.entries()) {
+    const voted = [node.id, ...voters.slice(0, at + 1)]
+    const hasMajority = voted.length > node.members.length / 2
+    countsApart(
+      node.handle('onVote', voter).hasWon === hasMajority,
+      `${hasMajority ? 'call becomeLeader() now' : 'not call becomeLeader() yet'}: a majority is 3, and ${listOf(voted)} have voted in this election. That b and c said yes in the trial before it doesn't count`,
+    )
+  }
 }
 
 /** The checks of terms, votes and the timer. */
@@ -175,11 +194,13 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
   }),
 
   contract('5a.6', (probe, election, { oneVote, firstAsker, timer, majority, lateVotes }) => {
-    for (const [setup, isBehind] of product(setupsAt(probe), [false, true])) {
-      const node = new FakeNode(probe, election, isBehind ? { ...setup, log: [1] } : setup)
-      const effects = askForVote(node, 'b')
-      const hasVoted = hasSent(effects, 'vote', ['b'])
-      if (hasVoted) {
+    // From 5b.7 on, each way in which two logs compare can take its own path through the handler.
+    const logPairs = hasReached(probe.position, '5b.7') ? LOG_PAIRS : product<[Terms, Terms]>([[], [1]], [[]])
+    for (const [[log, other], setup] of product(logPairs, setupsAt(probe))) {
+      const term = termFor(log, other)
+      const node = new FakeNode(probe, election, { ...setup, term, ...(log.length + other.length > 0 && { log }) })
+      const effects = askForVote(node, 'b', other)
+      if (hasSent(effects, 'vote', ['b'], term)) {
         oneVote(
           setup.votedFor === undefined,
           `refuse by sending nothing, because it has already voted for ${setup.votedFor} in this term`,
@@ -187,13 +208,13 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
           VOTE_MISTAKES.votesTwice,
         )
         oneVote(
-          node.state.votedFor === 'b' && node.state.term === TERM,
-          `record its vote for b in state.votedFor, with setTerm, and stay in term ${TERM}`,
+          node.state.votedFor === 'b' && node.state.term === term,
+          `record its vote for b in state.votedFor, with setTerm, and stay in term ${term}`,
         )
         timer(effects.hasRestartedTimer, 'call node.restartTimer() when it grants its vote')
       } else {
         firstAsker(
-          setup.votedFor !== undefined || isBehind,
+          setup.votedFor !== undefined || !isAsRecent(other, log),
           "send one { type: 'vote' } to b, because a votedFor of null means that it has not voted in this term",
         )
         timer(
@@ -201,14 +222,16 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
           'send nothing, and leave its timer, its vote and its role alone, because it does not grant this vote',
         )
       }
-      node.handle('acceptTerm', TERM + 1)
+      node.handle('acceptTerm', term + 1)
       oneVote(
         node.state.votedFor === null,
-        `reset votedFor to null, because it has not voted in term ${TERM + 1}`,
+        `reset votedFor to null, because it has not voted in term ${term + 1}`,
         undefined,
         'The node would refuse every other candidate in later terms, so the cluster could be unable to replace a dead leader.',
       )
-      const candidate = new FakeNode(probe, election, setup.role === 'leader' ? {} : setup)
+    }
+    for (const setup of nonLeadersAt(probe)) {
+      const candidate = new FakeNode(probe, election, setup)
       candidate.handle('startElection')
       oneVote(
         candidate.state.votedFor === candidate.id,
@@ -217,7 +240,7 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
     }
     for (const members of CLUSTERS)
       campaign(new FakeNode(probe, election, { members }), ELECTION, members.slice(1), majority, lateVotes)
-    campaignTwice(new FakeNode(probe, election, { members: [...'abcde'] }), ELECTION, majority)
+    campaignTwice(new FakeNode(probe, election, { members: [...'abcde'] }), ELECTION, ELECTION, majority)
     for (const setup of setupsAt(probe).filter(({ role }) => role !== 'candidate'))
       lateVotes(
         new FakeNode(probe, election, setup).handle('onVote', 'b').isUnchanged,
@@ -254,6 +277,11 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
           'call node.restartTimer(), because the node was the leader before this call changed its role',
         )
       else othersDont(!hasRestartedTimer, 'leave the timer running, because the node was not the leader')
+      askForVote(node, 'b')
+      follows(
+        leaderOf(node) === undefined,
+        `name no leader until a heartbeat arrives, because b is only a candidate, and may lose term ${TERM + 1}`,
+      )
     }
     // A node that wins within `startElection` is the only member, so no follower waits for its heartbeat.
     const candidate = new FakeNode(probe, election)
@@ -267,17 +295,24 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
   contract('5b.7', (probe, election, { saysEnd, recentLog }) => {
     for (const log of ENDINGS)
       saysEnd(hasSentEnd(new FakeNode(probe, election, { log }).handle('startElection'), log), expectEnd(log))
-    const voters = setupsAt(probe).filter(({ votedFor }) => votedFor === undefined)
-    for (const [[log, other], setup] of product(LOG_PAIRS, voters)) {
+    for (const [[log, other], setup] of product(LOG_PAIRS, setupsAt(probe))) {
       const term = termFor(log, other)
       const effects = askForVote(new FakeNode(probe, election, { ...setup, term, log }), 'b', other)
-      const isRecent = isAsRecent(other, log)
-      recentLog(
-        hasSent(effects, 'vote', ['b'], term) === isRecent,
-        () => `${isRecent ? 'vote for' : 'refuse'} b, because ${compareLogs(other, log)}`,
-        undefined,
-        isRecent ? VOTE_MISTAKES.refusesRecent : VOTE_MISTAKES.grantsOlder,
-      )
+      const [hasVoted, isRecent] = [hasSent(effects, 'vote', ['b'], term), isAsRecent(other, log)]
+      if (setup.votedFor === undefined)
+        recentLog(
+          hasVoted === isRecent,
+          () => `${isRecent ? 'vote for' : 'refuse'} b, because ${compareLogs(other, log)}`,
+          undefined,
+          isRecent ? VOTE_MISTAKES.refusesRecent : VOTE_MISTAKES.grantsOlder,
+        )
+      else
+        recentLog(
+          !hasVoted,
+          `refuse b, however recent its log is, because it has already voted for ${setup.votedFor} in this term`,
+          undefined,
+          VOTE_MISTAKES.votesTwice,
+        )
     }
   }),
 
@@ -316,7 +351,9 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
       )
     for (const members of CLUSTERS)
       campaign(new FakeNode(probe, election, { members }), TRIAL, members.slice(1), asksFirst)
-    campaignTwice(new FakeNode(probe, election, { members: [...'abcde'] }), TRIAL, countsApart)
+    const amongFive = () => new FakeNode(probe, election, { members: [...'abcde'] })
+    for (const first of [TRIAL, ELECTION]) campaignTwice(amongFive(), first, TRIAL, countsApart)
+    for (const voters of ['bd', 'db']) electAfterTrial(amongFive(), [...voters], countsApart)
 
     const ask = (setup: Setup, log: Terms, isYes: boolean, why: string) => {
       const request = { type: 'preVoteRequest', from: 'b', ...endOf(log) } as const
@@ -327,25 +364,24 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
         `send ${isYes ? "{ type: 'preVote' } to b" : 'nothing'}, because ${why}`,
       )
     }
-    for (const setup of setupsAt(probe)) {
-      if (setup.role === 'leader') ask(setup, [], false, 'it is a working leader itself')
-      else
-        ask(
-          setup,
-          [],
-          true,
-          "leaderHeardAt is long ago, and b's log is as recent as its own. Its vote, and a leader that its role names, don't matter",
-        )
-    }
-    for (const [setup, silenceMs] of product([{ leader: 'c' }, {}], [0, TIMEOUT_MS - 1, TIMEOUT_MS + 1]))
+    for (const setup of nonLeadersAt(probe))
       ask(
-        { ...setup, silenceMs },
+        setup,
         [],
-        silenceMs > TIMEOUT_MS,
-        `performance.now() is ${silenceMs > TIMEOUT_MS ? 'more' : 'less'} than ${TIMEOUT_MS} ms after node.leaderHeardAt`,
+        true,
+        "leaderHeardAt is long ago, and b's log is as recent as its own. Its vote, and a leader that its role names, don't matter",
       )
-    for (const [log, other] of LOG_PAIRS)
-      ask({ term: termFor(log, other), log }, other, isAsRecent(other, log), compareLogs(other, log))
+    const followers = setupsAt(probe).filter(({ role }) => role === undefined)
+    for (const [setup, silenceMs] of product(followers, [0, TIMEOUT_MS - 1, TIMEOUT_MS + 1]))
+      ask({ ...setup, silenceMs }, [], silenceMs > TIMEOUT_MS, describeSilence(silenceMs))
+    for (const [log, other] of LOG_PAIRS) {
+      const logs = { term: termFor(log, other), log }
+      for (const setup of setupsAt(probe)) {
+        if (setup.role === 'leader') ask({ ...setup, ...logs }, other, false, 'it is a working leader itself')
+        else ask({ ...setup, ...logs }, other, isAsRecent(other, log), compareLogs(other, log))
+      }
+      ask({ leader: 'c', silenceMs: 0, ...logs }, other, false, describeSilence(0))
+    }
   }),
 
   contract('7d.7', (probe, election, { onlyMembers, answersStrangers }) => {

@@ -64,7 +64,10 @@ function explainMajority(values: readonly number[]): string {
   return `a majority of ${countOf(values.length, 'value')} is ${majority}, so the answer is in place ${majority} when they are sorted from highest to lowest (${sorted.join(', ')})`
 }
 
-/** Tries the followers' match indexes: by default, all of them for up to three followers, the usual two first. */
+/**
+ * Tries the followers' match indexes: by default, all of them for up to three followers, the usual two first. The leader's
+ * own index takes each place among them.
+ */
 function checkCommits(
   probe: Probe,
   rules: typeof Commit,
@@ -72,8 +75,9 @@ function checkCommits(
   demand: Demand,
   matchIndexes = [2, 0, 1, 3].flatMap((count) => sequences(range(0, terms.length), count)),
 ): void {
-  for (const [followers, before] of product(matchIndexes, [0, 1])) {
-    const all = [terms.length, ...followers]
+  const cases = matchIndexes.flatMap((followers) => product([followers], range(0, followers.length), [0, 1]))
+  for (const [followers, place, before] of cases) {
+    const all = followers.toSpliced(place, 0, terms.length)
     const [log, reached] = [new FakeLog(terms, before), majorityOf(all)]
     probe.begin(
       'advanceCommitIndex',
@@ -121,7 +125,9 @@ function checkTaking(
   answered: number,
   waiting: Map<string, number>,
 ): void {
-  const isCurrent = log.commitIndex === log.lastIndex
+  const hasOwnCommit = log.termAt(log.commitIndex) === log.term
+  // Just before its first commit, the leader may already have committed all earlier terms, so both answers are right.
+  const knowsAll = hasOwnCommit || log.termAt(log.commitIndex + 1) === log.term
   probe.name = 'ReadQueue.takeConfirmed'
   const result = queue.takeConfirmed(answered, log)
   promptly(
@@ -138,14 +144,14 @@ function checkTaking(
         `hold ${id} until a majority has answered round ${waiting.get(id)}, the first that was sent after the read arrived`,
     )
     knowsCommits(
-      isCurrent,
-      `keep all reads waiting until the entry at the commit index is of the leader's own term, ${log.term}`,
+      knowsAll,
+      `keep all reads waiting until the entry at the commit index is of the leader's own term, ${log.term}, because an earlier leader may have committed entry ${log.commitIndex + 1}`,
     )
     promptly(waiting.delete(id), 'return only reads that were added, and remove each from the queue when it does')
   }
   for (const [id, needed] of waiting)
     promptly(
-      !isCurrent || needed > answered,
+      !hasOwnCommit || needed > answered,
       () =>
         `return ${id} now: a majority has answered round ${needed}, which was sent after that read arrived, and an entry of the leader's term is committed`,
     )
@@ -250,7 +256,9 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
     checkTwoQueues(probe, ReadQueue, promptly)
     const runs = [
       ...product([[1, TERM]], sequences(TURNS, 1, 3), [2, 0]),
-      ...product([[9, 10]], sequences(TURNS, 1), [1]),
+      ...product([[1, 1, TERM]], sequences(TURNS, 1, 2), [1]),
+      ...product([[1, TERM, TERM]], sequences(TURNS, 1, 2), [2]),
+      ...product([[9, 9, 10]], sequences(TURNS, 1), [1]),
     ]
     for (const [terms, turns, firstCommit] of runs) {
       probe.begin(

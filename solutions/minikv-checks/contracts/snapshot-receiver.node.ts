@@ -15,9 +15,9 @@ import { countOf, listOf } from '#minikv-checks/contracts/wording'
 type Piece = readonly [index: number, offset: number, end: number]
 
 const NAME = 'SnapshotReceiver.accept'
-const LEADER = [1, 2, 2]
-/** The number of commands in the snapshot at each index. */
-const TOTALS = [0, 0, 3, 2]
+const LEADER = [1, 2, 2, 2]
+/** The number of commands in the snapshot at each index. Those at 2 and 4 have the same term and the same total. */
+const TOTALS = [0, 0, 3, 2, 3]
 const LARGE = { pieces: 30, commandsPerPiece: 50 }
 const PIECES: readonly Piece[] = [
   [2, 0, 1],
@@ -29,6 +29,7 @@ const PIECES: readonly Piece[] = [
   [2, 3, 3],
   [3, 0, 1],
   [3, 1, 2],
+  [4, 0, 1],
   [1, 0, 0],
 ]
 
@@ -129,14 +130,15 @@ function checkLargeSnapshot(probe: Probe, module: typeof Receiver, assembles: De
   )
 }
 
-/** Sends pieces of a snapshot whose last entry the follower already has. */
+/** Sends pieces of a snapshot whose last entry the follower has, from the start or since the previous piece. */
 function checkNeedlessPieces(probe: Probe, module: typeof Receiver, needless: Demand): void {
-  for (const piece of PIECES) {
-    const log = new FakeLog(LEADER)
-    const reply = receiverFor(probe, module)(log, piece)
+  for (const [earlier, piece] of product(sequences(PIECES, 0, 1), PIECES)) {
+    const [accept, log] = [receiverFor(probe, module), new FakeLog(LEADER)]
+    for (const each of earlier) accept(new FakeLog([]), each)
+    const reply = accept(log, piece)
     needless(
       isConfirmation(reply, piece[0]) && log.installed === undefined,
-      `${expectConfirmation(piece[0])} at once, without installing, because the log already has entry ${piece[0]}`,
+      `${expectConfirmation(piece[0])} at once, without installing, because the log already has entry ${piece[0]}${earlier.length > 0 ? ', which arrived in an append after the first call' : ''}`,
     )
   }
   for (const terms of [[], LEADER]) {

@@ -142,7 +142,7 @@ export const SERVICE_TASKS = [
       {
         name: 'counts',
         fault: 'The follower mishandled a piece of an incomplete snapshot.',
-        text: 'While a snapshot is incomplete, the reply is an `InstallReply` with the number of commands that the follower has. Only a piece that would leave a gap is rejected.',
+        text: 'While a snapshot is incomplete, the reply is an `InstallReply` with the number of commands that the follower has. Only a piece that would leave a gap is rejected, and a rejected piece is not kept.',
         reason:
           'The leader chooses its next piece by this reply, so it would skip commands, or keep resending them, and the transfer might never finish.',
         lesson: '#rule-pieces',

@@ -194,7 +194,7 @@ export const SOCKET_TASKS = [
       },
     ],
     context:
-      "Each link has one `Reconnector`. It calls `socket()` for each message, and drops the message if that socket has closed. `connect()` returns a new socket at once, which already has a listener for `'error'`. A healthy peer sends a byte every 400 ms, which arrives as a `'data'` event. `socket.destroy(error)` closes a socket, and the link prints that error.",
+      "Each link has one `Reconnector`. It calls `socket()` for each message, and drops the message if that socket has closed. `connect()` returns a new socket at once, which already has a listener for `'error'`. A healthy peer sends a byte every 400 ms, which arrives as a `'data'` event. `socket.destroy(error)` closes a socket, and the link prints that error. If you need the time, take it from `performance.now()`, because the system clock can jump.",
     since: '0.9.0',
     isSkippable: true,
   },

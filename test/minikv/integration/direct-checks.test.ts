@@ -11,6 +11,7 @@ import { programAfter, programBefore } from '../../../chapters/commands/minikv/v
 import { exhaustiveUnless } from '../../harness/exhaustive.ts'
 import { otherCoreAt } from '../other-core/files.ts'
 import { type Edit, MISTAKES } from '../other-core/mistakes.ts'
+import { RAFT_MISTAKES } from '../other-core/raft-mistakes.ts'
 import { SHARING_MISTAKES } from '../other-core/sharing-mistakes.ts'
 import { SIZE_MISTAKES } from '../other-core/size-mistakes.ts'
 import { TIMEOUT_MISTAKES } from '../other-core/timeout-mistakes.ts'
@@ -93,6 +94,17 @@ describe('a mistake that only a large input or a long wait shows', { timeout: 12
       expect((await checkAlone(checkpoint, file, planted(file, edit)))?.violation?.clause).toBe(clause)
     },
   )
+})
+
+describe("a mistake in Raft's rules that only some inputs show", { timeout: 120_000 }, () => {
+  test.for(RAFT_MISTAKES)('breaks $clause at $checkpoint', async ({ checkpoint, file, clause, edit }) => {
+    expect((await checkAlone(checkpoint, file, planted(file, edit)))?.violation?.clause).toBe(clause)
+  })
+
+  test('is no mistake if reads are answered as soon as all earlier terms are committed', async () => {
+    const edit: Edit = ['log.termAt(log.commitIndex) <', '(log.termAt(log.commitIndex + 1) || log.term) <']
+    expect(await checkAlone('7c.1', 'read-queue.ts', planted('read-queue.ts', edit))).toBeUndefined()
+  })
 })
 
 describe('state that calls or instances share', { timeout: 120_000 }, () => {
