@@ -70,7 +70,7 @@ export class Family<Name extends string, Series> {
     const isRest = this.#names.every((name) => labels[name] === OTHER)
     if (this.#series.size >= this.#seriesMax && !isRest) return this.with(other)
     const series = this.#make()
-    this.#series.set(key, [labels, series])
+    this.#series.set(key, [{ ...labels }, series]) // callers may reuse `labels`
     return series
   }
 }

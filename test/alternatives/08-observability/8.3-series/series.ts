@@ -61,7 +61,7 @@ export class Family<Name extends string, Series> {
     const hasRoom = [...this.#series.keys()].filter((each) => each !== rest).length < this.#seriesMax
     if (hasRoom && key !== rest) {
       const made = this.#make()
-      this.#series.set(key, [labels, made])
+      this.#series.set(key, [{ ...labels }, made])
       return made
     }
     const last = this.#series.get(rest)
