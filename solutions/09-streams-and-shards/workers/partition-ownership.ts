@@ -118,7 +118,8 @@ export class Handover {
       // Delete first: another worker may take the partition before the response
       // to `release` arrives.
       this.#owned.delete(partition)
-      await this.#leases.release(partition)
+      // If the store rejects the release, the lease expires on its own.
+      await this.#leases.release(partition).catch(() => {})
     })
     await owned.ending
   }

@@ -52,9 +52,10 @@ export const mutants: readonly Mutant[] = [
     name: 'keeps the partition until the response to its release arrives',
     file,
     find: `      this.#owned.delete(partition)
-      await this.#leases.release(partition)
+      // If the store rejects the release, the lease expires on its own.
+      await this.#leases.release(partition).catch(() => {})
 `,
-    replace: `      await this.#leases.release(partition)
+    replace: `      await this.#leases.release(partition).catch(() => {})
       this.#owned.delete(partition)
 `,
     caughtBy: 'every partition has at most one worker and eventually gets one, despite crashes and pauses',

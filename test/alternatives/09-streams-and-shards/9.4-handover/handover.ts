@@ -101,7 +101,7 @@ export class Handover {
   async #finish(partition: number, { work }: Owned): Promise<void> {
     await work.stop()
     this.#owned.delete(partition)
-    await this.#leases.release(partition)
+    await Promise.allSettled([this.#leases.release(partition)])
   }
 }
 
