@@ -1,11 +1,12 @@
 /** Edge cases of exercise 8.2, and a property test of `drive` against a model of a queue. */
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { sleep } from '#message-passing/clock'
+import { type Clock, requireDelay, sleep } from '#message-passing/clock'
 import { Random } from '#message-passing/random'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import { arrivals, backfill, drive } from '#observability/arrivals'
 import { show, showOnFailure } from '../harness/input.ts'
+import { resolved } from '../harness/observe.ts'
 import { checkProperty, listed } from '../harness/property.ts'
 import { ExactHistogram } from './fixtures/exact-histogram.ts'
 
@@ -65,17 +66,33 @@ interface Load {
   readonly dueMs: readonly number[]
   readonly underWayMax: number
   readonly responseMs: (sentMs: number) => number
+  /** How late each timer of `drive` fires, as on a real clock. */
+  readonly lateMs?: number
+  /** How much time passes whenever `drive` reads the clock, as on a real clock. */
+  readonly readingMs?: number
 }
 
 /** Runs `drive` on a schedule that can be iterated only once. */
-async function run({ startMs, dueMs, underWayMax, responseMs }: Load) {
+async function run({ startMs, dueMs, underWayMax, responseMs, lateMs = 0, readingMs = 0 }: Load) {
   const [clock, waits] = [new VirtualClock(), new ExactHistogram()]
   await clock.advance(startMs)
+  let readings = 0
+  const driveClock: Clock = {
+    now: () => clock.now() + readingMs * readings++,
+    schedule: (delayMs, wake) => {
+      requireDelay(delayMs)
+      return clock.schedule(delayMs + lateMs, wake)
+    },
+  }
+  const quirks = [
+    lateMs > 0 ? `. Each timer fires ${lateMs} ms late` : '',
+    readingMs > 0 ? `. The clock advances by ${readingMs} ms at each call of \`now()\`` : '',
+  ].join('')
   const sentMs: number[] = []
   const tookMs: number[] = []
   showOnFailure(
     () =>
-      `Input: at ${startMs} ms, the due times ${show(dueMs)}, underWayMax ${underWayMax}, and responses that take ${show(tookMs)} ms`,
+      `Input: at ${startMs} ms, the due times ${show(dueMs)}, underWayMax ${underWayMax}, and responses that take ${show(tookMs)} ms${quirks}`,
   )
   const ask = async () => {
     sentMs.push(clock.now() - startMs)
@@ -84,7 +101,7 @@ async function run({ startMs, dueMs, underWayMax, responseMs }: Load) {
     await sleep(clock, delayMs)
   }
   let result: { readonly endMs: number; readonly latencies: readonly number[] } | undefined
-  const done = drive(clock, dueMs.values(), ask, { waits, underWayMax }).then(() => {
+  const done = drive(driveClock, dueMs.values(), ask, { waits, underWayMax }).then(() => {
     result = { endMs: clock.now() - startMs, latencies: ascending(waits.values) }
   })
   await Promise.race([done, clock.runUntilIdle()])
@@ -109,6 +126,27 @@ describe('drive', () => {
       (await run({ startMs: 0, dueMs: [], underWayMax: 3, responseMs: () => 1 })).latencies,
       'the latencies',
     ).toEqual([])
+  })
+
+  test('measures from the due time even if its timer fires late', async () => {
+    const { sentMs, latencies } = await run({ startMs: 0, dueMs: [10], underWayMax: 1, responseMs: () => 5, lateMs: 3 })
+    const rule = 'the latency must run from the due time until the response, however late the request is sent'
+    expect(latencies, rule).toEqual(sentMs.map((atMs) => atMs + 5 - 10))
+  })
+
+  test('sends requests that are due together without waiting for one timer after another', async () => {
+    const dueMs = Array<number>(100).fill(10)
+    const { sentMs } = await run({ startMs: 0, dueMs, underWayMax: 100, responseMs: () => 50, lateMs: 1 })
+    const rule = 'the last send time: a request that is due must be sent at once, and even a sleep of 0 ms takes time'
+    expect(sentMs.at(-1), rule).toBeLessThanOrEqual(15)
+  })
+
+  test('sends a request that becomes due between two readings of the clock', async () => {
+    const rule = 'time passes between two calls of `now()`, and `drive` must still send every request'
+    for (const due of [0.5, 1.5, 2.5, 3.5, 4.5, 5.5]) {
+      const load = { startMs: 0, dueMs: [due], underWayMax: 1, responseMs: () => 5, readingMs: 1 }
+      expect((await resolved(run(load), rule)).sentMs, rule).toHaveLength(1)
+    }
   })
 
   test('behaves like a first-come, first-served queue for any schedule and response times', () => {

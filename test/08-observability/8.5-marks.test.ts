@@ -67,6 +67,14 @@ describe('Marks', () => {
     expectTime(marks, [980, 1], undefined, 'older steps must be forgotten, so that memory stays bounded')
   })
 
+  test('uses no step for a log that has not changed', () => {
+    const unchanged = [30, 40, 50, 60].map((atMs) => [atMs, 8] as const)
+    const marks = marksOf([[0, 0], [10, 5], [20, 8], ...unchanged], 4)
+    const rule = 'the log has only three steps, and a call with the same `upTo` must not displace one'
+    expectTime(marks, [1, 5], 10, rule)
+    expectTime(marks, [6, 8], 20, rule)
+  })
+
   test('never returns a wrong time for any sequence of appends and truncations', () =>
     checkProperty(
       fc.tuple(fc.integer({ min: 1, max: 8 }), fc.array(fc.integer({ min: 0, max: 12 }), { maxLength: 40 })),

@@ -77,4 +77,27 @@ export const mutants: readonly Mutant[] = [
     replace: 'yield Math.floor(dueMs)',
     caughtBy: 'form a Poisson process',
   },
+  {
+    name: 'measures latency from the moment when its timer fires',
+    file,
+    find: 'const atMs = startMs + next.value\n      const earlyMs = atMs - clock.now()\n      if (earlyMs > 0) await sleep(clock, earlyMs)',
+    replace:
+      'let atMs = startMs + next.value\n      const earlyMs = atMs - clock.now()\n      if (earlyMs > 0) atMs = await sleep(clock, earlyMs).then(() => clock.now())',
+    caughtBy: 'measures from the due time even if its timer fires late',
+  },
+  {
+    name: 'sleeps before each request in turn, even if the request is overdue',
+    file,
+    find: '  const connection = async () => {\n    for (let next = times.next(); !next.done; next = times.next()) {\n      const atMs = startMs + next.value\n      const earlyMs = atMs - clock.now()\n      if (earlyMs > 0) await sleep(clock, earlyMs)',
+    replace:
+      '  let turn = Promise.resolve()\n  const connection = async () => {\n    for (let next = times.next(); !next.done; next = times.next()) {\n      const atMs = startMs + next.value\n      turn = turn.then(() => sleep(clock, Math.max(0, atMs - clock.now())))\n      await turn',
+    caughtBy: 'sends requests that are due together',
+  },
+  {
+    name: 'reads the clock again for the delay, which can be negative by then',
+    file,
+    find: 'await sleep(clock, earlyMs)',
+    replace: 'await sleep(clock, atMs - clock.now())',
+    caughtBy: 'becomes due between two readings of the clock',
+  },
 ]

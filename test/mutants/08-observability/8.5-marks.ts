@@ -61,4 +61,11 @@ export const mutants: readonly Mutant[] = [
     replace: 'isKnown = Boolean(momentMs)',
     caughtBy: 'reconstructs any timeline',
   },
+  {
+    name: 'records a step although the log has not changed',
+    file,
+    find: '    if (hasSteps && this.#upToOf(this.#next - 1) === upTo) return\n    if (!hasSteps || this.#upToOf(this.#next - 1) < upTo) {',
+    replace: '    if (!hasSteps || upTo >= this.#upToOf(this.#next - 1)) {',
+    caughtBy: 'uses no step for a log that has not changed',
+  },
 ]
