@@ -58,7 +58,7 @@ describe('a reassigned partition', () => {
     await store.pass(2_000, [ada, [1]], [ben, []])
     await store.pass(2_000, [ada, []], [ben, [1]])
     expect(store.history, 'ada still has an event in progress').toEqual(['ada begins 1'])
-    expect(ada.mayWork(1), 'ada may finish that event').toBe(true)
+    expect(await store.owners(), 'ada must hold the lease until that event has finished').toBe('1 ada')
     await store.pass(3_000, [ada, []], [ben, [1]])
     expect(store.history, 'the starts and ends of work').toEqual(['ada begins 1', 'ada has finished 1', 'ben begins 1'])
     expect(ada.own, 'ada must no longer own the partition').toEqual([])
@@ -74,10 +74,9 @@ describe('a reassigned partition', () => {
       'ada begins 2',
       'ada begins 3',
     ])
-    for (const partition of [1, 2, 3])
-      expect(ada.mayWork(partition), `\`mayWork(${partition})\` for ada, who must still hold all three leases`).toBe(
-        true,
-      )
+    expect(await store.owners(), 'ada must still hold all three leases').toBe('1 ada, 2 ada, 3 ada')
+    for (const partition of [2, 3])
+      expect(ada.mayWork(partition), `\`mayWork(${partition})\` for ada, who still wants that partition`).toBe(true)
   })
 
   test('is free immediately after its owner shuts down gracefully', async () => {

@@ -52,13 +52,25 @@ test('nextStep does nothing without wanted nodes, whatever the replicas’ state
   ).toBeUndefined()
 })
 
+/** Returns a replica that is down, if a controller has a reason to wait for its restart. */
+function awaitedReplica({ replicas }: ModelShard, wanted: readonly string[]): Replica | undefined {
+  const staying = replicas.filter(({ node }) => wanted.includes(node))
+  const hasNoSuccessor = staying.length === wanted.length && staying.every(({ state }) => state === 'down')
+  const voters = replicas.filter(({ state }) => state !== 'catching up')
+  const live = voters.filter(canLead)
+  const isLiveVoterLeaving = live.some(({ node }) => !wanted.includes(node))
+  const wouldLoseMajority = isLiveVoterLeaving && live.length - 1 <= (voters.length - 1) / 2
+  if (!hasNoSuccessor && !wouldLoseMajority) return undefined
+  return staying.find(({ state }) => state === 'down') ?? replicas.find(({ state }) => state === 'down')
+}
+
 /** Lets one replica finish catching up or draining, or as a last resort restart. Returns whether one could. */
 function progress(shard: ModelShard, wanted: readonly string[]): boolean {
   const staying = shard.replicas.filter(({ node }) => wanted.includes(node))
   const replica =
     shard.replicas.find(({ state }) => state === 'draining') ??
     staying.find(({ state }) => state === 'catching up') ??
-    (staying.length === wanted.length && staying.every(({ state }) => state === 'down') ? staying[0] : undefined)
+    awaitedReplica(shard, wanted)
   if (replica !== undefined) shard.change(replica.id, replica.state === 'draining' ? 'drained' : 'serving')
   return replica !== undefined
 }
