@@ -1,6 +1,6 @@
 // Exercise 10.4. Implement each function that throws `unimplemented`.
 // Read docs/10-production/10.4-rollout.md, and test your code with `npm run check 10.4`.
-// Stub a30272c2: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub 3957817b: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * Plans the rollout of a release or of certificates to every node of a cluster,
@@ -59,7 +59,8 @@ export type Step =
 
 /**
  * Returns the next step towards a cluster in which all nodes run `wanted` and
- * are ready.
+ * are ready. If the node whose turn it is can't be spared, the step is `stop`,
+ * even if a node that comes later could be changed safely.
  *
  * @exercise 10.4b Change one node at a time: broken nodes first, and the nodes
  * that lead the most logs last.

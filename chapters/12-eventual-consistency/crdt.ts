@@ -1,6 +1,6 @@
 // Exercise 12.3. Implement each function that throws `unimplemented`.
 // Read docs/12-eventual-consistency/12.3-crdts.md, and test your code with `npm run check 12.3`.
-// Stub 1ae05c28: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub a60d7917: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * Two conflict-free replicated data types (CRDTs). Each has a merge that is
@@ -8,6 +8,8 @@
  * same updates are equal, in whatever order and however often those arrived.
  *
  * A `writer` is a name that only one replica uses, always on its latest state.
+ * It can be any string, even `constructor` or `__proto__`.
+ *
  * All states are plain data, and no function modifies its arguments.
  */
 import { counterOf, covers, type Dot, formatDot } from '#eventual-consistency/dot'

@@ -4,6 +4,8 @@
  * same updates are equal, in whatever order and however often those arrived.
  *
  * A `writer` is a name that only one replica uses, always on its latest state.
+ * It can be any string, even `constructor` or `__proto__`.
+ *
  * All states are plain data, and no function modifies its arguments.
  */
 import { counterOf, covers, type Dot, formatDot } from '#eventual-consistency/dot'

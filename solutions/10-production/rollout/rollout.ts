@@ -54,7 +54,8 @@ export type Step =
 
 /**
  * Returns the next step towards a cluster in which all nodes run `wanted` and
- * are ready.
+ * are ready. If the node whose turn it is can't be spared, the step is `stop`,
+ * even if a node that comes later could be changed safely.
  *
  * @exercise 10.4b Change one node at a time: broken nodes first, and the nodes
  * that lead the most logs last.
