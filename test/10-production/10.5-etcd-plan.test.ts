@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { Answer, Change, Precondition, Update, Write } from '#key-value-service/operation'
+import type { Answer, Change, Precondition, Step, Update, Write } from '#key-value-service/operation'
 import type { Outcome } from '#key-value-service/service'
 import type { Committed, Plan, ReadSet } from '#production/etcd/read-set'
 import { answerAt, outcomesOf, plan } from '#production/etcd-plan'
@@ -38,11 +38,24 @@ const set = (key: Uint8Array, value: string, condition?: Precondition): Change =
 })
 const add = (key: Uint8Array, by = 1n): Change => ({ kind: 'increment', key, by })
 const claim = (key: Uint8Array, value: string) => set(key, value, { kind: 'absent' })
-const transaction = (...steps: Extract<Update, { kind: 'transaction' }>['steps']): Write => ({
+const transaction = (...steps: readonly Step[]): Write => ({
   kind: 'transaction',
   guards: [],
   steps,
   otherwise: [],
+})
+
+/** Returns a transaction that runs the steps from its `otherwise` branch, provided that c does not exist. */
+const otherwise = (...steps: readonly Step[]): Write => ({
+  kind: 'transaction',
+  guards: [{ key: c, condition: { kind: 'present' } }],
+  steps: [],
+  otherwise: steps,
+})
+const batch = (...steps: readonly Step[]): Write => ({
+  kind: 'batch',
+  guards: [],
+  transactions: [{ guards: [], steps, otherwise: [] }],
 })
 
 /** Formats up to four updates, one on each line. */
@@ -121,6 +134,15 @@ describe('a plan', () => {
         ['b', 6],
       ]),
     )
+  })
+
+  test('compares the stored revision of a key that has expired', () => {
+    const { compare } = planFor([add(a)], found({ a: '6' }, 500), 1_000)
+    const rule = '`compare` must have the revision that was read, because etcd still stores the expired key'
+    expect(
+      compare.map(({ key, revision }) => `${inText(key)} at ${revision}`),
+      rule,
+    ).toEqual(['a at 5'])
   })
 
   test('does not modify the read set', () => {
@@ -202,8 +224,13 @@ describe('an update that changes a key which an earlier update read', () => {
     'ada reads a at revision 11 and watches from there, so she would miss ben’s change if it got revision 11 too'
 
   test('waits for the next transaction', () => {
-    const look = transaction({ kind: 'get', key: a }, set(b, '1'))
-    expect(planFor([look, set(a, 'ben')], found({ a: 'old' }), 0).answers, rule).toHaveLength(1)
+    const forms = [transaction, otherwise, batch]
+    const looks = forms.map((form) => form({ kind: 'get', key: a }, set(b, '1')))
+    const changes = [set(a, 'ben'), ...forms.map((form) => form(set(a, 'ben')))]
+    for (const look of looks) {
+      for (const change of changes)
+        expect(planFor([look, change], found({ a: 'old', c: undefined }), 0).answers.length, rule).toBe(1)
+    }
   })
 
   test('also waits if the earlier update changed nothing itself', () => {

@@ -148,6 +148,21 @@ describe('a transaction', () => {
     )
   })
 
+  test.each(['a', 'b'])('keeps another transaction’s decision on %s', async (key) => {
+    const world = await World.create()
+    const [startTs, commitTs] = [await world.records.nextTimestamp(), await world.records.nextTimestamp()]
+    const earlier = { startTs, commitTs, secondaries: ['d'] }
+    const record = recordWith({ history: historyOf([commitTs]), decisions: [earlier] })
+    await world.records.update(key, () => record)
+    await world.records.update('d', () => recordWith({ lock: { ...lockOf(startTs), primary: key } }))
+    await commitIn(world)
+    expectFor(
+      (await world.records.read(key)).decisions,
+      `the decisions on ${key} after transaction 3 commits a, b and c, if ${key} had ${formatRecord(record)}`,
+      'a transaction removes only its own decision: transaction 1 still has a lock on d, which needs the other one',
+    ).toEqual([earlier])
+  })
+
   test('with one write leaves no decision, and with none sends no request', async () => {
     const world = await World.create()
     await world.finish(commit(world.records, await world.records.nextTimestamp(), new Map([['a', 'one']])))
@@ -352,8 +367,14 @@ describe('for every state of a record', () => {
 })
 
 describe('under failures and races, the commit point', () => {
-  test('gives up after exactly `COMMIT_ATTEMPTS` failures', async () => {
-    for (const [kind, limit] of combinations(['get', 'compareAndSwap'], [COMMIT_ATTEMPTS - 1, COMMIT_ATTEMPTS])) {
+  test('gives up after `COMMIT_ATTEMPTS` failed attempts, and no sooner', async () => {
+    const outages = [
+      ['compareAndSwap', COMMIT_ATTEMPTS - 1],
+      ['compareAndSwap', COMMIT_ATTEMPTS],
+      ['get', COMMIT_ATTEMPTS - 1],
+      ['get', 10 * COMMIT_ATTEMPTS], // one attempt may read several times
+    ] as const
+    for (const [kind, limit] of outages) {
       const world = await worldWith('a', { lock: lockOf(5) })
       let failures = 0
       const lossy = through(world, (request, send) =>
@@ -362,7 +383,7 @@ describe('under failures and races, the commit point', () => {
       const outcome = await outcomeOf(world.finish(commitPrimary(lossy, 'a', DECISION)), CommitUnknown)
       expectFor(
         outcome instanceof Error ? outcome.name : outcome,
-        `${committing({ lock: lockOf(5) })}, after ${limit} failures of ${kind}`,
+        `${committing({ lock: lockOf(5) })}, if the first ${limit} requests of the kind ${kind} fail`,
       ).toBe(limit < COMMIT_ATTEMPTS || 'CommitUnknown')
     }
   })

@@ -173,6 +173,24 @@ describe('a lock', () => {
     expectFor((await world.records.read('b')).lock, `what is left of ${lockWith({ lock: lockOf(5) })}`).toBeNull()
   })
 
+  test('times out even if other transactions keep changing its primary', async () => {
+    const others: [KeyRecord, string, (n: number) => Partial<KeyRecord>][] = [
+      [recordWith({ lock: lockOf(5) }), 'raises the fence', (n) => ({ fenceTs: 5 + n })],
+      [recordWith({}), 'commits a version', (n) => ({ history: historyOf([6 + 2 * n]) })],
+    ]
+    const everyMs = LOCK_TIMEOUT_MS / 2
+    for (const [primary, action, fieldsAfter] of others) {
+      const world = await lockedWorld(primary)
+      const write = (n: number) => world.records.update('a', (record) => ({ ...record, ...fieldsAfter(n) }))
+      for (let n = 1; n <= 4; n++) world.clock.schedule(n * everyMs, () => void write(n))
+      expectFor(
+        await resolveIn(world),
+        `the ms spent on ${lockWith(primary)}, if another transaction ${action} on a every ${everyMs} ms`,
+        `a transaction that is still pending after the timeout of ${LOCK_TIMEOUT_MS} ms must be rolled back`,
+      ).toBeLessThanOrEqual(LOCK_TIMEOUT_MS + 2 * POLL_MS)
+    }
+  })
+
   test('is rolled forward if the coordinator commits during the rollback', async () => {
     const world = await lockedWorld({ lock: lockOf(5) })
     const outrun = world.before(isSwap, () => commitPrimaryOf(world))

@@ -106,6 +106,7 @@ test('a read responds once, as soon as a quorum has replied', () => {
   reply('a', OLD)
   expectFor(responses, after('the responses')).toEqual([])
   reply('b', OTHER)
+  reply('a', NEW)
   reply('c', NEW)
   expectFor(responses, after('the responses')).toEqual(['siblings a:1 b:1; seen a:1 b:1'])
 })

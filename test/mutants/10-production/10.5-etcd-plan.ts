@@ -98,4 +98,25 @@ export const mutants: readonly Mutant[] = [
     replace: 'revision === foundAt + 1 ? committedAt',
     caughtBy: 'every guessed revision is replaced',
   },
+  {
+    name: 'overlooks the keys in a transaction’s `otherwise` branch',
+    file,
+    find: 'of keysOf(update))',
+    replace: "of keysOf(update.kind === 'transaction' ? { ...update, otherwise: [] } : update))",
+    caughtBy: 'waits for the next transaction',
+  },
+  {
+    name: 'overlooks the keys of a batch',
+    file,
+    find: 'of keysOf(update))',
+    replace: "of update.kind === 'batch' ? [] : keysOf(update))",
+    caughtBy: 'waits for the next transaction',
+  },
+  {
+    name: 'compares an expired key with revision 0, so that the write never succeeds',
+    file,
+    find: 'new Map(found.entries.map(',
+    replace: 'new Map(found.entries.filter(({ expiresAtMs = Infinity }) => expiresAtMs > nowMs).map(',
+    caughtBy: 'compares the stored revision of a key that has expired',
+  },
 ]

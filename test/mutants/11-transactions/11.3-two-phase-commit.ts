@@ -73,4 +73,19 @@ export const mutants: readonly Mutant[] = [
     replace: '[...writes.keys()].sort()',
     caughtBy: 'uses its first key as the primary',
   },
+  {
+    name: 'removes all of the primary’s decisions, and not only its own',
+    file: 'solutions/11-transactions/two-phase-commit.ts',
+    find: '  return commitTs\n',
+    replace:
+      '  await records.update(primary, (record) => (record.decisions.some((each) => each.startTs === startTs) ? record : { ...record, decisions: [] })).catch(() => {})\n  return commitTs\n',
+    caughtBy: 'keeps another transaction’s decision on a',
+  },
+  {
+    name: 'tries the commit point once too often',
+    file: 'solutions/11-transactions/two-phase-commit.ts',
+    find: 'attempt < COMMIT_ATTEMPTS',
+    replace: 'attempt <= COMMIT_ATTEMPTS',
+    caughtBy: 'gives up after `COMMIT_ATTEMPTS` failed attempts',
+  },
 ]

@@ -79,4 +79,12 @@ export const mutants: readonly Mutant[] = [
     replace: 'startTs <= Math.max(primary.fenceTs, primary.history.horizonTs) ?',
     caughtBy: 'a later horizon, but no fence',
   },
+  {
+    name: 'restarts the timeout whenever the primary changes',
+    file: 'solutions/11-transactions/recovery.ts',
+    find: '    await sleep(clock, POLL_MS)\n',
+    replace:
+      '    await sleep(clock, POLL_MS)\n    if (JSON.stringify(await records.read(primary)) !== JSON.stringify(decided)) return resolveLock(context, key, lock)\n',
+    caughtBy: 'times out even if other transactions keep changing its primary',
+  },
 ]

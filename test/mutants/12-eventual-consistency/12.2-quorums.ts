@@ -73,4 +73,11 @@ export const mutants: readonly Mutant[] = [
     replace: "if (state === latest || state === 'repaired') continue\n      states.set(each, 'repaired')",
     caughtBy: 'is repaired again',
   },
+  {
+    name: 'responds again if a replica replies a second time with a newer state',
+    file: 'solutions/12-eventual-consistency/quorum-read.ts',
+    find: 'if (states.has(replica)) return',
+    replace: 'if (states.get(replica) === fingerprint(versions)) return',
+    caughtBy: 'responds once',
+  },
 ]
