@@ -59,6 +59,7 @@ export class Bulkhead {
    * slot.
    */
   async run<T>(work: () => Promise<T>, { importance = 'usual', signal }: Entrant = {}): Promise<T> {
+    signal?.throwIfAborted()
     if (this.#underWay < this.#limit.callsMax) this.#underWay += 1
     else await perform(this.#room.waiting(importance), signal) // `#letIn` has counted it
     try {

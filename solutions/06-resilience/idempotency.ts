@@ -78,7 +78,7 @@ export class Answers<T> {
     if (known?.request === request) return known.answer
     if (known !== undefined) return Promise.reject(otherRequest(key))
     if (this.#known.size >= this.#limits.keysMax) return Promise.reject(noRoom(this.#limits.keysMax))
-    const answer = work()
+    const answer = Promise.try(work)
     this.#known.set(key, { request, answer })
     answer.then(
       () => this.#keep(key),
