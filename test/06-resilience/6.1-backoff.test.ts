@@ -41,40 +41,40 @@ test.each([
 })
 
 describe('jitter', () => {
+  /** The exponential delay before it reaches the cap, and long afterwards. */
+  const DELAYS = [
+    { failures: 3, delayMs: 200 },
+    { failures: 12, delayMs: LIMITS.capMs },
+  ]
+
   test('full jitter is uniform between 0 and the exponential delay', () => {
-    const waits = draws(fullJitter)
-    expect(
-      waits.at(-1),
-      'full jitter must be uniform between 0 and the exponential delay (the exponential delay is 200 ms)',
-    ).toBeLessThanOrEqual(200)
-    expect(
-      waits[100],
-      'full jitter must be uniform between 0 and the exponential delay (a tenth of the delays should be below 20 ms)',
-    ).toBeLessThan(30)
-    expect(
-      waits[900],
-      'full jitter must be uniform between 0 and the exponential delay (a tenth of the delays should be above 180 ms)',
-    ).toBeGreaterThan(170)
+    for (const { failures, delayMs } of DELAYS) {
+      const waits = draws(fullJitter, { failures })
+      const rule = `full jitter must be uniform between 0 and the exponential delay, which is ${delayMs} ms here`
+      expect(waits.at(-1), `${rule} (the longest delay)`).toBeLessThanOrEqual(delayMs)
+      expect(waits[100], `${rule} (a tenth of the delays should be below ${0.1 * delayMs} ms)`).toBeLessThan(
+        0.15 * delayMs,
+      )
+      expect(waits[900], `${rule} (a tenth of the delays should be above ${0.9 * delayMs} ms)`).toBeGreaterThan(
+        0.85 * delayMs,
+      )
+    }
   })
 
   test('equal jitter is at least half of the exponential delay', () => {
-    const waits = draws(equalJitter)
-    expect(
-      waits[0],
-      'equal jitter must be uniform between half of the exponential delay and all of it (half of the exponential delay is 100 ms)',
-    ).toBeGreaterThanOrEqual(100)
-    expect(
-      waits.at(-1),
-      'equal jitter must be uniform between half of the exponential delay and all of it (the exponential delay is 200 ms)',
-    ).toBeLessThanOrEqual(200)
-    expect(
-      waits[100],
-      'equal jitter must be uniform between half of the exponential delay and all of it (a tenth of the delays should be below 110 ms)',
-    ).toBeLessThan(115)
-    expect(
-      waits[900],
-      'equal jitter must be uniform between half of the exponential delay and all of it (a tenth of the delays should be above 190 ms)',
-    ).toBeGreaterThan(185)
+    for (const { failures, delayMs } of DELAYS) {
+      const waits = draws(equalJitter, { failures })
+      const halfMs = delayMs / 2
+      const rule = `equal jitter must be uniform between half of the exponential delay and all of it, which is ${delayMs} ms here`
+      expect(waits[0], `${rule} (the shortest delay)`).toBeGreaterThanOrEqual(halfMs)
+      expect(waits.at(-1), `${rule} (the longest delay)`).toBeLessThanOrEqual(delayMs)
+      expect(waits[100], `${rule} (a tenth of the delays should be below ${halfMs + 0.1 * halfMs} ms)`).toBeLessThan(
+        halfMs + 0.15 * halfMs,
+      )
+      expect(waits[900], `${rule} (a tenth of the delays should be above ${halfMs + 0.9 * halfMs} ms)`).toBeGreaterThan(
+        halfMs + 0.85 * halfMs,
+      )
+    }
   })
 
   test('decorrelated jitter is between the base and three times the previous delay', () => {

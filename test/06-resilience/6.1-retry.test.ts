@@ -5,10 +5,11 @@ import type { Waited } from '#resilience/backoff'
 import { CallRefused } from '#resilience/call'
 import { mayRetry, type RetryOptions, retry } from '#resilience/retry'
 import { RetryBudget } from '#resilience/retry-budget'
-import { show } from '../harness/input.ts'
+import { expectCalls, show } from '../harness/input.ts'
 import { countListeners } from '../harness/listeners.ts'
 import { observe, outcome, settle } from '../harness/observe.ts'
 import { TracedClock, traceSetup, traceStep } from '../harness/traced.ts'
+import { connectionReset } from './fixtures/call-fixture.ts'
 import {
   definite,
   describeReplies,
@@ -51,14 +52,15 @@ describe('mayRetry', () => {
   })
 
   test('allows a retry after an indefinite error only if the request is idempotent', () => {
-    expect(
-      mayRetry(indefinite('UNAVAILABLE'), false),
-      'a call that may have happened must not be retried unless it is idempotent, or a bill could be paid twice',
-    ).toBe(false)
-    expect(
-      mayRetry(indefinite('UNAVAILABLE'), true),
-      'an idempotent call may be retried after a transient error, even if it may have happened',
-    ).toBe(true)
+    const mustNot =
+      'a call that may have happened must not be retried unless it is idempotent, or a bill could be paid twice'
+    const may = 'an idempotent call may be retried after a transient error, even if it may have happened'
+    expectCalls('mayRetry', mayRetry, [
+      [[indefinite('UNAVAILABLE'), false], false, mustNot],
+      [[indefinite('UNAVAILABLE'), true], true, may],
+      [[connectionReset(), false], false, `${mustNot}. \`mayHaveHappened(error)\` is true for a socket’s error too`],
+      [[connectionReset(), true], true, `${may}. \`isTransient(error)\` is true for a socket’s error too`],
+    ])
   })
 
   test('forbids a retry after an error that is not transient', () => {

@@ -69,6 +69,25 @@ describe('places', () => {
     expect(service.requests, 'a call must release its slot even if its work throws or rejects').toEqual(['next'])
   })
 
+  test('the slot of work that throws or rejects goes to a waiting call', async () => {
+    const { clock, bulkhead, send, service } = setUp()
+    send('a')
+    traceStep('a call arrives whose work rejects')
+    observe(bulkhead.run(() => Promise.reject(new Error('no response'))))
+    traceStep('a call arrives whose work throws')
+    observe(
+      bulkhead.run(() => {
+        throw new Error('a bug')
+      }),
+    )
+    send('b')
+    await clock.advance(10)
+    expect(
+      service.requests,
+      'a call that ends must hand its slot to a waiting call, even if its work throws or rejects (the calls that have started)',
+    ).toEqual(['a', 'b'])
+  })
+
   test('a new call cannot take a slot that was handed to a waiting call', async () => {
     const { clock, bulkhead, send, service } = setUp()
     let most = 0
@@ -156,5 +175,38 @@ describe('a cancelled call', () => {
       service.requests.at(-1),
       'a call that is cancelled while it waits never had a slot, so it must neither take nor release one',
     ).toBe('last')
+  })
+
+  /** Expects that the slot is free once a cancelled call has had time to run its work. */
+  async function expectFreeSlot({ clock, bulkhead, send, service }: ReturnType<typeof setUp>): Promise<void> {
+    const rule = 'a cancelled call that has taken a slot must release it, whether or not its work runs'
+    await clock.advance(10)
+    expect(countsOf(bulkhead), rule).toBe('0 in flight, 0 waiting')
+    send('next')
+    await settle()
+    expect(service.requests, `${rule} (the calls that have started)`).toContain('next')
+  }
+
+  test('leaks no slot if it was cancelled before it arrived', async () => {
+    const setup = setUp()
+    traceStep('the signal of a is aborted')
+    setup.send('a', { signal: AbortSignal.abort('enough') })
+    await settle()
+    await expectFreeSlot(setup)
+  })
+
+  test('leaks no slot if it is cancelled just as it gets one', async () => {
+    const setup = setUp()
+    const controller = new AbortController()
+    const work = Promise.withResolvers<void>()
+    traceStep('a arrives')
+    observe(setup.bulkhead.run(() => work.promise))
+    setup.send('b', { signal: controller.signal })
+    await settle()
+    traceStep('the work of a resolves, and the signal of b is aborted before b wakes up')
+    void work.promise.then(() => controller.abort('enough'))
+    work.resolve()
+    await settle()
+    await expectFreeSlot(setup)
   })
 })

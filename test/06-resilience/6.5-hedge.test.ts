@@ -5,8 +5,8 @@ import { hedged } from '#resilience/hedge'
 import { Answers } from '#resilience/idempotency'
 import { RetryBudget } from '#resilience/retry-budget'
 import { observe, outcome } from '../harness/observe.ts'
-import { TracedClock, traceSetup } from '../harness/traced.ts'
-import { definite, indefinite, noDeadline } from './fixtures/call-fixture.ts'
+import { TracedClock, traceSetup, traceStep } from '../harness/traced.ts'
+import { connectionReset, definite, indefinite, noDeadline } from './fixtures/call-fixture.ts'
 import { describeReplies } from './fixtures/scripted-service.ts'
 
 /** The behaviour of an attempt: it responds after that many milliseconds, or fails after a delay. */
@@ -37,7 +37,11 @@ function setUp(attempts: readonly Attempt[], budget = new RetryBudget()) {
   )
   traceSetup('service', `delayMs is 20; an attempt ${script.join(', and the next ')}`)
   const call = hedged<string, string>({ clock, delayMs: 20, budget })(service)
-  return { clock, log, call, send: (context = noDeadline) => observe(call('read', context)) }
+  const send = (context = noDeadline) => {
+    traceStep('a call starts')
+    return observe(call('read', context))
+  }
+  return { clock, log, call, send }
 }
 
 describe('a call that responds before delayMs', () => {
@@ -98,6 +102,20 @@ describe('a slow call', () => {
       `a second attempt may start only if \`budget.spend()\` allows it: ${rule} (the attempts of 20 calls)`,
     ).toBe(20 + 1)
   })
+
+  test('is still hedged after a call that ended before delayMs', async () => {
+    const budget = new RetryBudget({ callsPerRetry: 20, retriesMax: 1 })
+    const { clock, send } = setUp([10, 500, 10], budget)
+    traceSetup('budget', 'the budget allows one second attempt')
+    send()
+    await clock.advance(30)
+    const slow = send()
+    await clock.advance(30)
+    expect(
+      outcome(slow),
+      'a call that ends before delayMs must not spend from the budget, so that a later, slow call is still hedged',
+    ).toBe('resolves with read 3')
+  })
 })
 
 describe('an attempt that fails', () => {
@@ -124,32 +142,47 @@ describe('an attempt that fails', () => {
   })
 
   test('does not fail the call while the other is in flight', async () => {
-    const { clock, send } = setUp([[30, definite()], 40])
-    const answer = send()
-    await clock.advance(30)
-    expect(outcome(answer), 'a failed attempt may reject the call only if no other attempt is in flight').toBe('waits')
-    await clock.advance(30)
-    expect(outcome(answer), 'the response of one attempt must resolve the call, even if the other has failed').toBe(
-      'resolves with read 2',
-    )
+    const cases: readonly { attempts: readonly Attempt[]; response: string }[] = [
+      { attempts: [[30, definite()], 40], response: 'read 2' },
+      { attempts: [500, [10, definite()]], response: 'read 1' },
+    ]
+    for (const { attempts, response } of cases) {
+      const { clock, send } = setUp(attempts)
+      const answer = send()
+      await clock.advance(30)
+      expect(outcome(answer), 'a failed attempt may reject the call only if no other attempt is in flight').toBe(
+        'waits',
+      )
+      await clock.advance(470)
+      expect(outcome(answer), 'the response of one attempt must resolve the call, even if the other has failed').toBe(
+        `resolves with ${response}`,
+      )
+    }
   })
 
   test.each([
-    [
-      [30, indefinite()],
-      [20, definite()],
-    ],
-    [
-      [40, definite()],
-      [10, indefinite()],
-    ],
-  ] as const)('makes the call’s error indefinite if either error is indefinite', async (first, second) => {
-    const { clock, send } = setUp([first, second])
-    const answer = send()
-    await clock.advance(50)
-    const rule =
-      'if either attempt fails with an indefinite error, the call must reject with that one, whichever fails last'
-    expect(answer.error, rule).toMatchObject({ mayHaveHappened: true })
+    ['an RpcError', indefinite()],
+    ['a socket’s error', connectionReset()],
+  ])('makes the call’s error indefinite if either error is indefinite, such as %s', async (_, error) => {
+    // The first attempt fails at 40 ms, and the second at 30 or at 50 ms.
+    for (const secondMs of [10, 30]) {
+      for (const [first, second] of [
+        [error, definite()],
+        [definite(), error],
+      ] as const) {
+        const { clock, send } = setUp([
+          [40, first],
+          [secondMs, second],
+        ])
+        const answer = send()
+        await clock.advance(50)
+        if (answer.error === error) continue
+        expect(
+          answer.error,
+          'if `mayHaveHappened(error)` is true for either attempt’s error, the call must reject with that one, whichever fails last',
+        ).toMatchObject({ mayHaveHappened: true })
+      }
+    }
   })
 })
 

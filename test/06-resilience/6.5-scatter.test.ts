@@ -6,10 +6,11 @@ import { show } from '../harness/input.ts'
 import { observe, settle } from '../harness/observe.ts'
 import { TracedClock, traceSetup } from '../harness/traced.ts'
 
-/** The behaviour of a node: it responds after that many milliseconds, fails immediately, or fails after a delay. */
-type Answer = number | Error | readonly [afterMs: number, error: Error]
+/** The behaviour of a node: it responds after that many milliseconds, fails immediately or after a delay, or hangs. */
+type Answer = number | Error | readonly [afterMs: number, error: Error] | 'hangs'
 
 function describeAnswer(answer: Answer): string {
+  if (answer === 'hangs') return 'never responds, and ignores its signal'
   if (typeof answer === 'number') return `responds after ${answer} ms`
   return answer instanceof Error ? 'fails immediately' : `fails after ${answer[0]} ms`
 }
@@ -22,6 +23,7 @@ function send(answers: Readonly<Record<string, Answer>>, limits: CallLimits = { 
   const call = async (node: string, { signal }: CallContext): Promise<string> => {
     began.push(`${node} at ${clock.now()} ms`)
     const answer = answers[node] ?? 0
+    if (answer === 'hangs') return new Promise(() => {})
     if (answer instanceof Error) throw answer
     const [takesMs, error] = typeof answer === 'number' ? [answer, undefined] : answer
     await sleep(clock, takesMs, signal).catch((reason) => {
@@ -99,7 +101,7 @@ describe('a request to several nodes', () => {
   })
 
   test('cancels a node’s call when it times out', async () => {
-    const { clock, stopped, gathered } = send({ a: 10, b: 5_000 })
+    const { clock, stopped, gathered } = send({ a: 10, b: 5_000, c: 'hangs' })
     await clock.advance(99)
     expect(
       gathered.state,

@@ -1,10 +1,11 @@
 import { describe, expect, test } from 'vitest'
+import type { CallContext } from '#networking/deadline'
 import { RpcError } from '#networking/rpc/status'
 import { type Call, CallRefused, type Layer } from '#resilience/call'
 import { behind, fallback, layered, timeout } from '#resilience/layers'
 import { countListeners } from '../harness/listeners.ts'
 import { observe, outcome, resolved, settle } from '../harness/observe.ts'
-import { TracedClock, traceSetup } from '../harness/traced.ts'
+import { TracedClock, traceSetup, traceStep } from '../harness/traced.ts'
 import { indefinite, ScriptedService, waiting } from './fixtures/scripted-service.ts'
 
 /** Returns a layer that records each request and response in `notes`. */
@@ -59,51 +60,74 @@ describe('layers', () => {
 })
 
 describe('a timeout', () => {
-  /** Returns a call with a timeout around a service that records its deadline and runs until it is cancelled. */
-  function setUp(timeoutMs: number) {
+  const REACTIONS = ['rejects when its signal is aborted', 'ignores its signal'] as const
+
+  /** Returns a call with a timeout of 100 ms, around a service that records its context and never responds. */
+  function setUp(reaction: (typeof REACTIONS)[number]) {
     const clock = new TracedClock()
-    traceSetup('call', `a timeout of ${timeoutMs} ms, around a service that never responds`)
-    const received: number[] = []
+    traceSetup('call', `a timeout of 100 ms, around a service that never responds, and ${reaction}`)
+    const received: CallContext[] = []
     const silent: Call<string, string> = (_, { dueMs, signal }) => {
-      received.push(dueMs)
-      return new Promise((_resolve, reject) => signal.addEventListener('abort', () => reject(signal.reason)))
+      received.push({ dueMs, signal })
+      return new Promise((_resolve, reject) => {
+        if (reaction !== 'ignores its signal') signal.addEventListener('abort', () => reject(signal.reason))
+      })
     }
-    return { clock, received, call: layered([timeout(clock, timeoutMs)], silent) }
+    const call = layered([timeout(clock, 100)], silent)
+    const send = (context: CallContext) => {
+      traceStep(`a call starts${context.dueMs === Infinity ? '' : `, due at ${context.dueMs} ms`}`)
+      return observe(call('hello', context))
+    }
+    return { clock, received, send }
   }
 
   test('cancels a call that takes too long, and passes the deadline to the service', async () => {
-    const { clock, received, call } = setUp(100)
-    const answer = observe(call('hello', waiting()))
-    await clock.advance(99)
-    expect(outcome(answer), 'a call must fail with DEADLINE_EXCEEDED exactly timeoutMs after it starts').toBe('waits')
-    await clock.advance(1)
-    expect(answer.error, 'a call must fail with DEADLINE_EXCEEDED exactly timeoutMs after it starts').toMatchObject({
-      code: 'DEADLINE_EXCEEDED',
-    })
-    expect(received, 'the wrapped call must get the new context, with the timeout’s deadline and signal').toEqual([100])
-    expect(clock.pending, 'a call that has ended must leave no timer or listener').toBe(0)
+    for (const reaction of REACTIONS) {
+      const { clock, received, send } = setUp(reaction)
+      await clock.advance(50)
+      const answer = send(waiting())
+      const rule =
+        'a call without a response must fail with DEADLINE_EXCEEDED exactly timeoutMs after it starts, even if the service ignores its signal'
+      await clock.advance(99)
+      expect(outcome(answer), rule).toBe('waits')
+      await clock.advance(1)
+      expect(answer.error, rule).toMatchObject({ code: 'DEADLINE_EXCEEDED' })
+      expect(
+        received.map(({ dueMs, signal }) => ({ dueMs, isAborted: signal.aborted })),
+        'the wrapped call must get the new context, with the timeout’s deadline and signal',
+      ).toEqual([{ dueMs: 150, isAborted: true }])
+      expect(clock.pending, 'a call that has ended must leave no timer or listener').toBe(0)
+    }
   })
 
   test('never extends the caller’s deadline', async () => {
-    const { clock, received, call } = setUp(100)
-    const answer = observe(call('hello', waiting({ dueMs: 30 })))
-    await clock.advance(30)
-    expect(answer.error, 'the timeout must keep the caller’s deadline if that is earlier, 30 ms here').toMatchObject({
-      code: 'DEADLINE_EXCEEDED',
-    })
-    expect(received, 'the service must receive the earlier of the two deadlines').toEqual([30])
+    for (const reaction of REACTIONS) {
+      const { clock, received, send } = setUp(reaction)
+      const answer = send(waiting({ dueMs: 30 }))
+      await clock.advance(30)
+      expect(answer.error, 'the timeout must keep the caller’s deadline if that is earlier, 30 ms here').toMatchObject({
+        code: 'DEADLINE_EXCEEDED',
+      })
+      expect(
+        received.map(({ dueMs }) => dueMs),
+        'the service must receive the earlier of the two deadlines',
+      ).toEqual([30])
+    }
   })
 
   test('rejects immediately when the caller cancels', async () => {
-    const { call } = setUp(100)
-    const controller = new AbortController()
-    const answer = observe(call('hello', waiting({ signal: controller.signal })))
-    await settle()
-    controller.abort('enough')
-    await settle()
-    expect(outcome(answer), 'the timeout must keep the caller’s signal, so that an abort rejects the call').toBe(
-      'rejects: enough',
-    )
+    for (const reaction of REACTIONS) {
+      const { send } = setUp(reaction)
+      const controller = new AbortController()
+      const answer = send(waiting({ signal: controller.signal }))
+      await settle()
+      traceStep('the caller aborts its signal')
+      controller.abort('enough')
+      await settle()
+      expect(outcome(answer), 'the timeout must keep the caller’s signal, so that an abort rejects the call').toBe(
+        'rejects: enough',
+      )
+    }
   })
 
   test('leaves no timer or listener when the response arrives in time', async () => {

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest'
+import { sleep } from '#message-passing/clock'
 import { Gate, gated } from '#resilience/gate'
 import { observe, outcome, settle, settled } from '../harness/observe.ts'
-import { TracedClock, traced } from '../harness/traced.ts'
+import { TracedClock, traced, traceStep } from '../harness/traced.ts'
 import { noDeadline, SlowService } from './fixtures/call-fixture.ts'
 
 describe('an open gate', () => {
@@ -58,6 +59,9 @@ describe('a closed gate', () => {
   test('waits only for the work that was already admitted', async () => {
     const clock = new TracedClock()
     const gate = traced('gate', Gate)
+    await gate.pass(async () => {})
+    await settle()
+    traceStep('that work finishes; the next two take 10 ms and 30 ms')
     const [short, long] = [new SlowService(clock, 10), new SlowService(clock, 30)]
     const inside = [
       observe(gate.pass(() => short.call('a', noDeadline))),
@@ -76,6 +80,21 @@ describe('a closed gate', () => {
       outcome(closed),
       'close must resolve once the last admitted work has finished, and rejected work must not be counted',
     ).toBe('resolves')
+  })
+
+  test('resolves close when the last work fails', async () => {
+    const clock = new TracedClock()
+    const gate = traced('gate', Gate)
+    const failAfter10Ms = async () => {
+      await sleep(clock, 10)
+      throw new Error('no money')
+    }
+    observe(gate.pass(failAfter10Ms))
+    const closed = observe(gate.close())
+    await clock.advance(10)
+    expect(outcome(closed), 'close must resolve once no work is in flight, even if the last work rejects').toBe(
+      'resolves',
+    )
   })
 
   test('resolves close immediately if no work is in flight', async () => {

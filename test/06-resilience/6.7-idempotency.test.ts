@@ -4,6 +4,7 @@ import { show } from '../harness/input.ts'
 import { observe, outcome, settle } from '../harness/observe.ts'
 import { TracedClock, traceSetup, traceStep } from '../harness/traced.ts'
 import { definite, indefinite, noDeadline, SlowService } from './fixtures/call-fixture.ts'
+import { describeReplies } from './fixtures/scripted-service.ts'
 
 /** Returns a bank that takes 10 ms per payment, behind an idempotency cache. */
 function bank(limits = {}) {
@@ -74,33 +75,67 @@ describe('a known key', () => {
 })
 
 describe('work that fails', () => {
-  /** Sends the same request twice, to work that fails with `error` only the first time. Returns both outcomes. */
-  async function attempts(error: Error): Promise<readonly string[]> {
-    const answers = new Answers<string>(new TracedClock())
+  /** Returns a cache for one key, and a function that sends a request to work that fails only the first time. */
+  function setUp(error: Error) {
+    const clock = new TracedClock()
+    const limits = { keysMax: 1, keepMs: 100 }
+    const answers = new Answers<string>(clock, limits)
+    traceSetup(
+      'answers',
+      `the work fails with ${describeReplies([error])} the first time, and then succeeds; the limits are ${show(limits)}`,
+    )
     let count = 0
     const work = async () => {
       count += 1
       if (count === 1) throw error
       return `attempt ${count}`
     }
-    const first = observe(answers.once('order 1', 'pay 30', work))
-    await settle()
-    const second = observe(answers.once('order 1', 'pay 30', work))
-    await settle()
-    return [first, second].map(outcome)
+    const pay = async (key: string): Promise<string> => {
+      traceStep(`once(${show(key)}, 'pay 30', work)`)
+      const answer = observe(answers.once(key, 'pay 30', work))
+      await settle()
+      return outcome(answer)
+    }
+    return { clock, pay }
   }
 
+  const passesOn = 'the first request must get the error of its work'
+
   test('runs again after a definite error', async () => {
-    const rule =
-      'after an error that says that nothing has happened, the key must be forgotten, so that a retry runs the work'
-    expect(await attempts(definite()), rule).toEqual(['rejects: RpcError', 'resolves with attempt 2'])
+    const { clock, pay } = setUp(definite())
+    expect(await pay('order 1'), passesOn).toBe('rejects: RpcError')
+    await clock.advance(50)
+    expect(
+      await pay('order 1'),
+      'after an error that says that nothing has happened, the key must be forgotten, so that a retry runs the work',
+    ).toBe('resolves with attempt 2')
+    await clock.advance(99)
+    expect(
+      await pay('order 1'),
+      'the retry’s response must be kept for keepMs from when the retry finished, and not from the earlier failure',
+    ).toBe('resolves with attempt 2')
   })
 
   test('does not run again after an indefinite error', async () => {
-    const rule =
-      'after any error for which mayHaveHappened is true, the key must be kept, so that a retry gets the same error'
-    expect(await attempts(indefinite()), rule).toEqual(['rejects: RpcError', 'rejects: RpcError'])
-    expect(await attempts(new Error('no response from the bank')), rule).toEqual(['rejects: Error', 'rejects: Error'])
+    for (const error of [indefinite(), new Error('no response from the bank')]) {
+      const { clock, pay } = setUp(error)
+      expect(await pay('order 1'), passesOn).toBe(`rejects: ${error.name}`)
+      await clock.advance(99)
+      expect(
+        await pay('order 1'),
+        'after any error for which mayHaveHappened is true, the key must be kept, so that a retry gets the same error',
+      ).toBe(`rejects: ${error.name}`)
+    }
+  })
+
+  test('makes room for a new key keepMs after an indefinite error', async () => {
+    const { clock, pay } = setUp(indefinite())
+    await pay('order 1')
+    await clock.advance(100)
+    expect(
+      await pay('order 2'),
+      'a key must expire keepMs after its work finished, even if the work failed, or failures fill the cache forever',
+    ).toBe('resolves with attempt 2')
   })
 })
 

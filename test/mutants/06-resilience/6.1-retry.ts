@@ -89,4 +89,25 @@ export const mutants: readonly Mutant[] = [
     replace: 'clock.now() + lastMs >= context.dueMs',
     caughtBy: 'the deadline check includes the delay that the service requested',
   },
+  {
+    name: 'applies the cap after full jitter, so clients retry together after many failures',
+    file: backoff,
+    find: 'return random.uniform() * exponential(limits, waited)',
+    replace: 'return Math.min(limits.capMs, random.uniform() * exponential({ ...limits, capMs: 1e12 }, waited))',
+    caughtBy: 'full jitter is uniform between 0 and the exponential delay',
+  },
+  {
+    name: 'applies the cap after equal jitter, so clients retry together after many failures',
+    file: backoff,
+    find: '(exponential(limits, waited) / 2) * (1 + random.uniform())',
+    replace: 'Math.min(limits.capMs, limits.baseMs * 2 ** (waited.failures - 2) * (1 + random.uniform()))',
+    caughtBy: 'equal jitter is at least half of the exponential delay',
+  },
+  {
+    name: 'treats a socket’s error as definite, because it is not an RpcError',
+    file,
+    find: '!mayHaveHappened(error))',
+    replace: "!mayHaveHappened(error) || (error as Error).name !== 'RpcError')",
+    caughtBy: 'allows a retry after an indefinite error only if the request is idempotent',
+  },
 ]

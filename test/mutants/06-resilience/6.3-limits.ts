@@ -91,4 +91,40 @@ export const mutants: readonly Mutant[] = [
     replace: 'if (!isOverloaded)',
     caughtBy: 'does not grow while it is mostly unused',
   },
+  {
+    name: 'frees the slot of a failed call, but wakes no waiting call',
+    file: bulkhead,
+    find: `      return await work()
+    } finally {
+      this.#underWay -= 1
+      this.#letIn()
+`,
+    replace: `      const answer = await work()
+      queueMicrotask(() => this.#letIn())
+      return answer
+    } finally {
+      this.#underWay -= 1
+`,
+    caughtBy: 'the slot of work that throws or rejects goes to a waiting call',
+  },
+  {
+    name: 'takes a free slot before it checks the signal, and leaks the slot',
+    file: bulkhead,
+    find: `    signal?.throwIfAborted()
+    if (this.#underWay < this.#limit.callsMax) this.#underWay += 1
+`,
+    replace: `    if (this.#underWay < this.#limit.callsMax) {
+      this.#underWay += 1
+      signal?.throwIfAborted()
+    }
+`,
+    caughtBy: 'leaks no slot if it was cancelled before it arrived',
+  },
+  {
+    name: 'checks the signal again after the wait, and leaks the slot that it was handed',
+    file: bulkhead,
+    find: '    try {\n',
+    replace: '    signal?.throwIfAborted()\n    try {\n',
+    caughtBy: 'leaks no slot if it is cancelled just as it gets one',
+  },
 ]

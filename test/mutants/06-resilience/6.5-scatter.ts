@@ -95,4 +95,42 @@ export const mutants: readonly Mutant[] = [
     replace: 'if (budget.spend()) begin()\n      else underWay += 1',
     caughtBy: 'after the budget denied a hedge fails the call',
   },
+  {
+    name: 'fails with the second attempt’s error while the first is in flight',
+    file: hedge,
+    find: 'if (budget.spend()) begin()',
+    replace: `if (!budget.spend()) return
+      underWay += 1
+      attempt().then(resolve, reject)`,
+    caughtBy: 'does not fail the call while the other is in flight',
+  },
+  {
+    name: 'spends from the budget for every call, even one that needs no hedge',
+    file: hedge,
+    find: `    cancelTimer = clock.schedule(delayMs, () => {
+      if (budget.spend()) begin()
+`,
+    replace: `    const mayHedge = budget.spend()
+    cancelTimer = clock.schedule(delayMs, () => {
+      if (mayHedge) begin()
+`,
+    caughtBy: 'is still hedged after a call that ended before delayMs',
+  },
+  {
+    name: 'prefers a definite error to a socket’s error, which has no mayHaveHappened property',
+    file: hedge,
+    find: '|| mayHaveHappened(error))',
+    replace: '|| error.mayHaveHappened)',
+    caughtBy: 'if either error is indefinite, such as a socket’s error',
+  },
+  {
+    name: 'waits for a node that ignores its signal',
+    file: scatter,
+    find: 'within(clock, limits, async (context) => ask(node, context)))',
+    replace: `{
+    let call: Promise<Part> | undefined
+    return within(clock, limits, (context) => (call = ask(node, context))).finally(() => call)
+  })`,
+    caughtBy: 'cancels a node’s call when it times out',
+  },
 ]

@@ -46,4 +46,21 @@ export const mutants: readonly Mutant[] = [
     replace: '(layers as Layer<Request, Response>[]).reverse().reduce(',
     caughtBy: 'nests in the same order when it is used again',
   },
+  {
+    name: 'aborts the signal at the timeout, but waits for a service that ignores it',
+    file,
+    find: 'within(clock, { ...context, timeoutMs }, (inner) => next(request, inner))',
+    replace: `{
+    let call: Promise<Response> | undefined
+    return within(clock, { ...context, timeoutMs }, (inner) => (call = next(request, inner))).finally(() => call)
+  }`,
+    caughtBy: 'cancels a call that takes too long, and passes the deadline to the service',
+  },
+  {
+    name: 'passes on the new deadline with the caller’s signal, which the timeout never aborts',
+    file,
+    find: '(inner) => next(request, inner)',
+    replace: '({ dueMs }) => next(request, { ...context, dueMs })',
+    caughtBy: 'cancels a call that takes too long, and passes the deadline to the service',
+  },
 ]

@@ -98,4 +98,48 @@ export const mutants: readonly Mutant[] = [
     replace: 'if (known !== undefined) return known.answer',
     caughtBy: 'is rejected if it is used with a different request',
   },
+  {
+    name: 'never resolves close if the last work fails',
+    file: gate,
+    find: `      return await work()
+    } finally {
+      this.#underWay -= 1
+      if (this.#underWay === 0) this.#tellWaiting()
+`,
+    replace: `      const answer = await work()
+      if (this.#underWay === 1) this.#tellWaiting()
+      return answer
+    } finally {
+      this.#underWay -= 1
+`,
+    caughtBy: 'resolves close when the last work fails',
+  },
+  {
+    name: 'resolves close at once if the gate has ever been idle',
+    file: gate,
+    find: `    if (this.#underWay === 0) return Promise.resolve()
+    return new Promise((resolve) => this.#waiting.push(resolve))
+  }
+`,
+    replace: `    return this.#underWay === 0 ? Promise.resolve() : this.#idle
+  }
+
+  readonly #idle = new Promise<void>((resolve) => this.#waiting.push(resolve))
+`,
+    caughtBy: 'waits only for the work that was already admitted',
+  },
+  {
+    name: 'keeps the key of an indefinite error forever',
+    file: idempotency,
+    find: 'if (mayHaveHappened(error)) this.#keep(key)',
+    replace: 'if (mayHaveHappened(error)) return',
+    caughtBy: 'makes room for a new key keepMs after an indefinite error',
+  },
+  {
+    name: 'starts the retention period of a forgotten key, so the retry’s response expires early',
+    file: idempotency,
+    find: '    if (mayHaveHappened(error)) this.#keep(key)\n    else this.#known.delete(key)\n',
+    replace: '    this.#keep(key)\n    if (!mayHaveHappened(error)) this.#known.delete(key)\n',
+    caughtBy: 'runs again after a definite error',
+  },
 ]
