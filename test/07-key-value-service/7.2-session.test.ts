@@ -5,6 +5,7 @@ import { Store } from '#key-value-service/store'
 import { ANSWER_BYTES_MAX } from '#key-value-service/store/session-answers'
 import { restore, snapshotChunks } from '#key-value-service/store/snapshot'
 import { Random } from '#message-passing/random'
+import { expectFor } from '../harness/input.ts'
 import { RecordedFixture } from './fixtures/recorded-fixture.ts'
 import { formatResult, get, increment, nothing, set, transaction } from './fixtures/store-fixture.ts'
 
@@ -20,6 +21,18 @@ let fixture: RecordedFixture
 beforeEach(() => {
   fixture = new RecordedFixture().at(0, open)
 })
+
+/** Returns a new replica that has installed a snapshot of the fixture's store. */
+async function restoredStore(): Promise<Store> {
+  const store = new Store()
+  await restore(
+    store,
+    (async function* () {
+      yield* snapshotChunks(fixture.store)
+    })(),
+  )
+  return store
+}
 
 describe('a retried command', () => {
   test('takes effect once, and returns the original response', () => {
@@ -75,13 +88,7 @@ describe('a retried command', () => {
 
   test('is deduplicated by a replica that was restored from a snapshot', async () => {
     fixture.at(0, command(1, 1), command(1, 2))
-    const store = new Store()
-    await restore(
-      store,
-      (async function* () {
-        yield* snapshotChunks(fixture.store)
-      })(),
-    )
+    const store = await restoredStore()
     expect(
       formatResult(store.apply(0, command(1, 1))),
       'a session and its cached results must be part of a snapshot, so that a restored replica gives the same results',
@@ -227,6 +234,25 @@ describe('a session', () => {
       '2',
       '3',
     ])
+  })
+
+  test('gets a new ID from a replica that was restored from a snapshot', async () => {
+    fixture.at(0, open, { kind: 'closeSession', session: 2 })
+    const store = await restoredStore()
+    expectFor(
+      formatResult(store.apply(0, open)),
+      'a new replica installs a snapshot of the updates below, and then opens a session',
+      'a session ID must never be reused, even by a restored replica, which has only what `restore` loads',
+    ).toBe('3')
+  })
+
+  test('expires on a replica that was restored from a snapshot', async () => {
+    const store = await restoredStore()
+    expectFor(
+      formatResult(store.apply(SESSION_MS, command(1, 1))),
+      `a new replica installs a snapshot of the updates below, and gets a command of session 1 at ${SESSION_MS}`,
+      'a session must be gone SESSION_MS after its last use, even on a restored replica, which has only what `restore` loads',
+    ).toBe('refused: no session')
   })
 
   test('frees its slot when it expires, even if an older session is still in use', () => {

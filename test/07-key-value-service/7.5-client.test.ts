@@ -4,7 +4,8 @@ import { ClientSession, leaderAmong, type Report, rememberingAttempts } from '#k
 import type { SessionHeader } from '#key-value-service/http/session-header'
 import { Random } from '#message-passing/random'
 import { RpcError } from '#networking/rpc/status'
-import type { Layer } from '#resilience/call'
+import { type Layer, mayHaveHappened } from '#resilience/call'
+import { connectionReset } from '../06-resilience/fixtures/call-fixture.ts'
 import { showOnFailure } from '../harness/input.ts'
 import { settle, settled } from '../harness/observe.ts'
 
@@ -30,7 +31,7 @@ describe('the leader', () => {
       'of several nodes that report the role leader, the one with the highest term must be chosen',
     ).toBe('b')
     expect(
-      leaderIn([report('a', 'leader', 5), report('b', 'leader', 3)]),
+      leaderIn([report('a', 'leader', 10), report('b', 'leader', 9)]),
       'of several nodes that report the role leader, the one with the highest term must be chosen',
     ).toBe('a')
   })
@@ -52,7 +53,7 @@ describe('the leader', () => {
   })
 })
 
-/** Returns a session whose commands finish when the test ends them. */
+/** Returns a session whose commands finish when the test ends them. `send` may run later, so `settle` after `run`. */
 function heldSession() {
   const session = new ClientSession(7)
   const headers: SessionHeader[] = []
@@ -73,9 +74,10 @@ describe('a session', () => {
   test('numbers its commands consecutively from 1', async () => {
     const { run, headers } = heldSession()
     for (let command = 0; command < 3; command++) run()
+    await settle()
     expect(
       headers.map(({ session, serial }) => [session, serial]),
-      'each command must carry the session’s ID and take the next serial at once, starting at 1',
+      'each command must carry the session’s ID and take the next serial, starting at 1, without waiting for earlier commands',
     ).toEqual([
       [7, 1],
       [7, 2],
@@ -86,12 +88,15 @@ describe('a session', () => {
   test('sets `firstOpen` to the oldest unfinished command', async () => {
     const { run, headers } = heldSession()
     const [first, second] = [run(), run()]
+    await settle()
     second.end('done')
     await second.ended
     run()
+    await settle()
     first.end('done')
     await first.ended
     run()
+    await settle()
     expect(
       headers.map(({ firstOpen }) => firstOpen),
       'firstOpen must be the lowest serial whose `send` has not settled, including the new one (1 and 2 start, 2 ends, 3 starts, 1 ends, 4 starts)',
@@ -104,6 +109,7 @@ describe('a session', () => {
     const open = new Map<number, ReturnType<typeof run>>()
     for (let serial = 1; serial <= 120; serial++) {
       open.set(serial, run())
+      await settle()
       const serials = [...open.keys()]
       expect(
         headers.at(-1),
@@ -138,9 +144,11 @@ describe('a session', () => {
   test('no longer counts a failed command as open', async () => {
     const { run, headers } = heldSession()
     const failed = run()
+    await settle()
     failed.end('failed')
     expect(await failed.ended, 'the caller must receive the error').toBe('failed')
     run()
+    await settle()
     expect(headers[1]?.firstOpen, 'a command that fails must stop being open (firstOpen of command 2)').toBe(2)
   })
 })
@@ -161,23 +169,60 @@ const threeTimes: Layer<NodeRequest, NodeResponse> =
     return next(...args)
   }
 
-/** Makes a call whose attempts end as listed, and returns the outcome that the caller sees. */
-async function outcomeOf(...attempts: readonly ('answer' | 'certain' | 'uncertain')[]): Promise<string> {
-  const left = [...attempts]
-  const endings = { answer: 'responds with 204', certain: 'did not take effect', uncertain: 'may have taken effect' }
-  showOnFailure(() => attempts.map((each, n) => `Attempt ${n + 1} ${endings[each]}.`).join('\n'))
-  const call = rememberingAttempts(threeTimes)(async () => {
-    await settle()
-    const next = left.shift()
-    if (next === 'answer') return response
-    throw new RpcError('UNAVAILABLE', `${next}`, { mayHaveHappened: next === 'uncertain' })
-  })
+/** The ways in which an attempt can end. */
+const ENDINGS = {
+  answer: 'responds with 204',
+  certain: 'did not take effect',
+  uncertain: 'may have taken effect',
+  reset: 'fails with a socket’s plain Error, for which `mayHaveHappened(error)` is true',
+}
+type Ending = keyof typeof ENDINGS
+
+const reset = connectionReset()
+
+async function endAttempt(ending: Ending = 'certain'): Promise<NodeResponse> {
+  await settle()
+  if (ending === 'answer') return response
+  if (ending === 'reset') throw reset
+  throw new RpcError('UNAVAILABLE', ending, { mayHaveHappened: ending === 'uncertain' })
+}
+
+/** Returns the outcome that the caller sees. Rethrows an unexpected error, which is a bug in the code under test. */
+async function describeOutcome(call: Promise<NodeResponse>): Promise<string> {
   try {
-    return String((await call(request, context)).status)
+    return String((await call).status)
   } catch (error) {
-    if (!(error instanceof RpcError)) throw error
-    return error.mayHaveHappened ? 'perhaps done' : 'not done'
+    if (!(error instanceof RpcError || error === reset)) throw error
+    return mayHaveHappened(error) ? 'perhaps done' : 'not done'
   }
+}
+
+/** Makes a call whose attempts end as listed, and returns its outcome. */
+function outcomeOf(...attempts: readonly Ending[]): Promise<string> {
+  const left = [...attempts]
+  showOnFailure(() => attempts.map((each, n) => `Attempt ${n + 1} ${ENDINGS[each]}.`).join('\n'))
+  const call = rememberingAttempts(threeTimes)(() => endAttempt(left.shift()))
+  return describeOutcome(call(request, context))
+}
+
+/** Returns the outcome of a call, after whose first attempt another call runs through the same layer. */
+function outcomeAround(first: Ending, ofOtherCall: Ending): Promise<string> {
+  showOnFailure(() =>
+    [
+      `Attempt 1 ${ENDINGS[first]}.`,
+      `Another call then makes three attempts, each of which ${ENDINGS[ofOtherCall]}.`,
+      `Attempts 2 and 3 of the first call ${ENDINGS.certain}.`,
+    ].join('\n'),
+  )
+  const other: NodeRequest = { method: 'PUT', path: '/keys/y' }
+  let attempts = 0
+  const call = rememberingAttempts(threeTimes)(async ({ path }) => {
+    if (path === other.path) return endAttempt(ofOtherCall)
+    attempts += 1
+    if (attempts === 2) await settled(call(other, context))
+    return endAttempt(attempts === 1 ? first : 'certain')
+  })
+  return describeOutcome(call(request, context))
 }
 
 describe('a retried call', () => {
@@ -196,14 +241,19 @@ describe('a retried call', () => {
   })
 
   test('may have taken effect if any attempt may have, not only the last', async () => {
-    expect(
-      await outcomeOf('uncertain', 'certain', 'certain'),
-      'once any awaited attempt may have taken effect, the call’s error must be indefinite, whatever later attempts report',
-    ).toBe('perhaps done')
-    expect(
-      await outcomeOf('certain', 'certain', 'uncertain'),
-      'once any awaited attempt may have taken effect, the call’s error must be indefinite, whatever later attempts report',
-    ).toBe('perhaps done')
+    const rule =
+      'once any awaited attempt may have taken effect, the call’s error must be indefinite, whatever later attempts report'
+    for (const uncertain of ['uncertain', 'reset'] as const) {
+      expect(await outcomeOf(uncertain, 'certain', 'certain'), rule).toBe('perhaps done')
+      expect(await outcomeOf('certain', uncertain, 'certain'), rule).toBe('perhaps done')
+      expect(await outcomeOf('certain', 'certain', uncertain), rule).toBe('perhaps done')
+    }
+  })
+
+  test('is not affected by a call that runs between two of its attempts', async () => {
+    const rule = 'each call must keep its own record of attempts, which another call can neither clear nor add to'
+    expect(await outcomeAround('uncertain', 'certain'), rule).toBe('perhaps done')
+    expect(await outcomeAround('certain', 'uncertain'), rule).toBe('not done')
   })
 
   test('is not affected by the attempts of an earlier call', async () => {

@@ -101,4 +101,39 @@ export const mutants: readonly Mutant[] = [
     replace: '{ if (serial >= firstOpen) break; session.answers.delete(serial) }',
     caughtBy: 'discards exactly the lower responses',
   },
+  {
+    name: 'counts IDs in a field that snapshots lack, so a restored replica reuses them',
+    file,
+    find: `  open(nowMs: number): Answer {
+    this.#removeExpired(nowMs)
+    if (this.#sessions.size >= SESSIONS_MAX) return refused('too many sessions')
+    this.#lastId += 1
+`,
+    replace: `  #opened = 0
+
+  open(nowMs: number): Answer {
+    this.#removeExpired(nowMs)
+    if (this.#sessions.size >= SESSIONS_MAX) return refused('too many sessions')
+    this.#lastId = ++this.#opened
+`,
+    caughtBy: 'gets a new ID from a replica that was restored from a snapshot',
+  },
+  {
+    name: 'tracks expiry in a field that snapshots lack, so a restored session never expires',
+    file,
+    find: `  #removeExpired(nowMs: number): void {
+    for (const [id, { expiresAtMs }] of this.#sessions) {
+      if (expiresAtMs > nowMs) return
+`,
+    replace: `  #nextExpiryMs = Infinity
+
+  #removeExpired(nowMs: number): void {
+    this.#nextExpiryMs = Math.min(this.#nextExpiryMs, nowMs + SESSION_MS)
+    if (nowMs < this.#nextExpiryMs) return
+    for (const [id, { expiresAtMs }] of this.#sessions) {
+      this.#nextExpiryMs = expiresAtMs
+      if (expiresAtMs > nowMs) return
+`,
+    caughtBy: 'expires on a replica that was restored from a snapshot',
+  },
 ]

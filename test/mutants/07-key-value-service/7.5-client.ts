@@ -79,4 +79,23 @@ export const mutants: readonly Mutant[] = [
     replace: 'const [firstOpen = serial] = [...this.#open].sort()',
     caughtBy: 'tracks the oldest of many commands',
   },
+  {
+    name: 'clears one shared record of attempts at the start of each call',
+    file,
+    find: `  return (next) => async (request, context) => {
+    let mayHave = false
+`,
+    replace: `  let mayHave: boolean
+  return (next) => async (request, context) => {
+    mayHave = false
+`,
+    caughtBy: 'is not affected by a call that runs between two of its attempts',
+  },
+  {
+    name: 'treats an attempt as definite unless it fails with an indefinite RpcError',
+    file,
+    find: 'mayHave ||= mayHaveHappened(error)',
+    replace: 'mayHave ||= error instanceof RpcError && error.mayHaveHappened',
+    caughtBy: 'may have taken effect if any attempt may have, not only the last',
+  },
 ]
