@@ -1,6 +1,6 @@
 // Exercise 7.3 is optional. The chapter's own task is in chapters/minikv/: see docs/07-key-value-service/minikv.md.
 // Read docs/07-key-value-service/7.3-linearizable.md, fill in each `unimplemented` body, and run `npm run check 7.3`.
-// Stub 1608cb30: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub 5fd1d325: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * Searches for an order of operations that explains all of their results. A
@@ -42,6 +42,9 @@ export interface Position<S, I, O> extends OperationSet {
  *     1     |-----|                    0, 1 and 2 may come next. 3 may not:
  *     2        |--------------|        1 was answered before 3 was called
  *     3              |--|
+ *
+ * `answered` is in call order, and may have 10,000 operations. The search calls
+ * this function at every step, so it must not scan them all.
  *
  * @exercise 7.3a Find the operations that no unplaced operation must precede.
  */

@@ -38,6 +38,9 @@ export interface Position<S, I, O> extends OperationSet {
  *     2        |--------------|        1 was answered before 3 was called
  *     3              |--|
  *
+ * `answered` is in call order, and may have 10,000 operations. The search calls
+ * this function at every step, so it must not scan them all.
+ *
  * @exercise 7.3a Find the operations that no unplaced operation must precede.
  */
 export function mayComeNext(answered: readonly Operation[], { first, ahead }: OperationSet): readonly number[] {
