@@ -1,6 +1,6 @@
 // Exercise 3.4 is optional. The chapter's own task is in chapters/minikv/: see docs/03-networking/minikv.md.
 // Read docs/03-networking/3.4-deadlines.md, fill in each `unimplemented` body, and run `npm run check 3.4`.
-// Stub 89872f8e: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub 274e73a8: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * Deadlines and their propagation: when a caller stops waiting for a response,
@@ -96,9 +96,10 @@ function wakeAfter(clock: Clock, delayMs: number, wake: () => void): CancelTimer
 /**
  * Runs `work` within the limits. Rejects with DEADLINE_EXCEEDED as soon as the
  * deadline passes, or with the signal's reason as soon as the signal is
- * aborted, even if `work` ignores its own signal. Does not start `work` if the
- * deadline has already passed or the signal is already aborted. Leaves no timer
- * or listener behind.
+ * aborted, even if `work` ignores its own signal. In both cases, aborts the
+ * signal of `work` with the very error with which it rejects. Does not start
+ * `work` if the deadline has already passed or the signal is already aborted.
+ * Leaves no timer or listener behind.
  *
  * @exercise 3.4d When the wait ends, release the caller and cancel the work.
  */

@@ -112,9 +112,10 @@ function wakeAfter(clock: Clock, delayMs: number, wake: () => void): CancelTimer
 /**
  * Runs `work` within the limits. Rejects with DEADLINE_EXCEEDED as soon as the
  * deadline passes, or with the signal's reason as soon as the signal is
- * aborted, even if `work` ignores its own signal. Does not start `work` if the
- * deadline has already passed or the signal is already aborted. Leaves no timer
- * or listener behind.
+ * aborted, even if `work` ignores its own signal. In both cases, aborts the
+ * signal of `work` with the very error with which it rejects. Does not start
+ * `work` if the deadline has already passed or the signal is already aborted.
+ * Leaves no timer or listener behind.
  *
  * @exercise 3.4d When the wait ends, release the caller and cancel the work.
  */
@@ -131,8 +132,9 @@ export async function within<T>(
   let forget = NOTHING
   const over = new Promise<never>((_, reject) => {
     forget = whenOver(clock, { dueMs, signal }, (reason) => {
-      controller.abort(reason)
+      // Reject first, or work that settles in its abort listener wins the race.
       reject(reason)
+      controller.abort(reason)
     })
   })
   try {

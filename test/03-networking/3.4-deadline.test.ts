@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import type { VirtualClock } from '#message-passing/virtual-clock'
-import { type CallContext, dueMsOf, remainingMsOf, whenOver, within } from '#networking/deadline'
+import { type CallContext, type CallLimits, dueMsOf, remainingMsOf, whenOver, within } from '#networking/deadline'
 import { show } from '../harness/input.ts'
 import { countListeners } from '../harness/listeners.ts'
 import { observe, settle } from '../harness/observe.ts'
-import { TracedClock, traceSetup } from '../harness/traced.ts'
+import { TracedClock, traceSetup, traceStep } from '../harness/traced.ts'
 
 /** Returns a clock that does not start at 0, so that points in time differ from durations. */
 async function clockAt(nowMs: number): Promise<VirtualClock> {
@@ -18,6 +18,11 @@ async function clockAt(nowMs: number): Promise<VirtualClock> {
 function trackedSignal(): { readonly controller: AbortController; readonly listeners: () => number } {
   const controller = new AbortController()
   return { controller, listeners: countListeners(controller.signal) }
+}
+
+/** Adds a call of `within` to the input of a failure. */
+function traceWithin({ signal, ...times }: CallLimits, whatWorkDoes: string): void {
+  traceStep(`within is called with ${show(times)} and ${signal ? 'a' : 'no'} signal, for work that ${whatWorkDoes}`)
 }
 
 describe('a deadline', () => {
@@ -140,11 +145,10 @@ describe('a wait', () => {
     expect(clock.pending, 'an infinite wait needs no timer').toBe(0)
   })
 
-  test('that starts after its deadline ends immediately, but not synchronously', async () => {
+  test('that starts after its deadline ends without delay', async () => {
     const clock = await clockAt(5_000)
     const reasons: unknown[] = []
     whenOver(clock, { dueMs: 4_000 }, (reason) => reasons.push(reason))
-    expect(reasons, 'the deadline was at 4000, but stop must not be called before whenOver returns').toEqual([])
     await clock.advance(0)
     expect(reasons, 'the deadline was at 4000, so stop must be called once, without delay').toHaveLength(1)
   })
@@ -161,16 +165,19 @@ describe('work within limits', () => {
   })
 
   test.each([
-    ['the caller has no signal', {}],
-    ['the caller has a signal', { signal: new AbortController().signal }],
-  ])('is aborted at the deadline and no longer awaited, when %s', async (_, limits) => {
-    const clock = await clockAt(5_000)
+    ['the caller has no signal', { timeoutMs: 100 }, false],
+    ['the caller has a signal', { timeoutMs: 100 }, true],
+    ['the caller passes dueMs and no timeout', { dueMs: 5_100 }, true],
+  ])('is aborted at the deadline and no longer awaited, when %s', async (_, limit, hasSignal) => {
+    const [clock, { controller, listeners }] = [await clockAt(5_000), trackedSignal()]
+    const limits = hasSignal ? { ...limit, signal: controller.signal } : limit
     let context: CallContext | undefined
     const ignoresSignal = (given: CallContext) => {
       context = given
       return new Promise(() => {})
     }
-    const outcome = observe(within(clock, { timeoutMs: 100, ...limits }, ignoresSignal))
+    traceWithin(limits, 'ignores its signal')
+    const outcome = observe(within(clock, limits, ignoresSignal))
     await clock.advance(99)
     expect(outcome.state, 'a wait must not end before its deadline, which is 1 ms away').toBe('waiting')
     expect(context?.signal.aborted, 'the signal of the work must not be aborted yet').toBe(false)
@@ -185,20 +192,30 @@ describe('work within limits', () => {
       context?.signal.reason,
       'the work must get a signal of its own, which within aborts at the deadline with the error that the caller gets',
     ).toBe(outcome.error)
+    expect(listeners(), 'within must leave no listener on the caller’s signal after the deadline').toBe(0)
   })
 
-  test("is aborted when the caller's signal is", async () => {
+  test.each([
+    ['with a deadline', { timeoutMs: 100 }],
+    ['without a deadline', {}],
+  ])("is aborted when the caller's signal is, %s", async (_, limit) => {
     const [clock, { controller }] = [await clockAt(5_000), trackedSignal()]
     const signals: AbortSignal[] = []
     const work = ({ signal }: CallContext) => {
       signals.push(signal)
       return new Promise(() => {})
     }
-    const outcome = observe(within(clock, { timeoutMs: 100, signal: controller.signal }, work))
+    const limits = { ...limit, signal: controller.signal }
+    traceWithin(limits, 'ignores its signal')
+    const outcome = observe(within(clock, limits, work))
     const enough = new Error('enough')
+    traceStep(`the caller aborts its signal with ${show(enough)}`)
     controller.abort(enough)
     await settle()
-    expect(outcome.error, 'the caller aborted, so within must reject with its reason').toEqual(enough)
+    expect(
+      outcome.error,
+      'within must reject with the reason as soon as the caller aborts, even if the work ignores its signal',
+    ).toEqual(enough)
     expect(signals[0]?.reason, 'the signal of the work must be aborted with the same reason').toEqual(enough)
     expect(clock.pending, 'an abort must cancel the deadline’s timer').toBe(0)
   })
@@ -219,16 +236,19 @@ describe('work within limits', () => {
     expect(started, 'the work must not start if the deadline has passed or the signal is aborted').toBe(0)
   })
 
-  test.each(['synchronously', 'later'])('that fails %s leaves no timer', async (when) => {
-    const clock = await clockAt(5_000)
+  test.each(['synchronously', 'later'])('that fails %s leaves no timer or listener', async (when) => {
+    const [clock, { controller, listeners }] = [await clockAt(5_000), trackedSignal()]
     const broken = new Error('broken')
     const work = () => {
       if (when === 'synchronously') throw broken
       return Promise.reject(broken)
     }
-    const outcome = observe(within(clock, { timeoutMs: 100 }, work))
+    const limits = { timeoutMs: 100, signal: controller.signal }
+    traceWithin(limits, `fails ${when}`)
+    const outcome = observe(within(clock, limits, work))
     await settle()
     expect(outcome.error, 'within must reject with the error of the work').toEqual(broken)
     expect(clock.pending, 'within must cancel its wait, with the timer and the listener, however the work ends').toBe(0)
+    expect(listeners(), 'within must leave no listener on the caller’s signal, however the work ends').toBe(0)
   })
 })

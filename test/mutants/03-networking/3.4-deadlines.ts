@@ -77,4 +77,20 @@ export const mutants: readonly Mutant[] = [
     replace: 'const remainingMs = Math.floor(dueMs - clock.now())',
     caughtBy: 'is positive when less than a millisecond remains',
   },
+  {
+    name: 'waits for work that ignores its signal if there is no deadline',
+    file,
+    find: '  let forget = NOTHING\n',
+    replace:
+      '  if (dueMs === Infinity) return work(new LazyContext(dueMs, { signal: signal ?? controller.signal }))\n  let forget = NOTHING\n',
+    caughtBy: "is aborted when the caller's signal is, without a deadline",
+  },
+  {
+    name: 'leaks a listener on the signal for each call that fails',
+    file,
+    find: '  } finally {\n',
+    replace:
+      "  } catch (error) {\n    signal?.addEventListener('abort', () => controller.abort(signal.reason))\n    throw error\n  } finally {\n",
+    caughtBy: 'that fails later leaves no timer or listener',
+  },
 ]
