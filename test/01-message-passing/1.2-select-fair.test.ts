@@ -3,6 +3,7 @@ import { Channel, CLOSED } from '#message-passing/channel'
 import { after } from '#message-passing/clock'
 import { Selector } from '#message-passing/select'
 import { VirtualClock } from '#message-passing/virtual-clock'
+import { showOnFailure } from '../harness/input.ts'
 import { expectImmediate, observe, settle } from '../harness/observe.ts'
 
 describe('a Selector in a loop', () => {
@@ -50,6 +51,22 @@ describe('a Selector in a loop', () => {
     const counted = `${received} received, ${outgoing.size} sent`
     expect(received + outgoing.size, `ten selects must perform ten operations, but the result was ${counted}`).toBe(10)
     expect(counted, 'both operations were always ready, so they must alternate').toBe('5 received, 5 sent')
+  })
+
+  test('timers that are due at the same time take turns too', async () => {
+    const clock = new VirtualClock()
+    const selector = new Selector()
+    const chosen: (string | undefined)[] = []
+    showOnFailure(() => 'Input: one Selector performs four selects of { a: after(clock, 10), b: after(clock, 10) }')
+    for (let round = 0; round < 4; round++) {
+      const selected = observe(selector.select({ a: after(clock, 10), b: after(clock, 10) }))
+      await clock.advance(10)
+      if (selected.state === 'failed') throw selected.error
+      chosen.push(selected.value?.name)
+    }
+    const rule =
+      'the select must start its waits in the order of `names`, because the timer that was set first wins a tie'
+    expect(chosen, rule).toEqual(['a', 'b', 'a', 'b'])
   })
 
   test('the sources may change from one select to the next', async () => {

@@ -1,6 +1,8 @@
 import { afterEach, describe, expect, test } from 'vitest'
 import { sleep } from '#message-passing/clock'
 import { TaskGroup } from '#message-passing/task-group'
+import { VirtualClock } from '#message-passing/virtual-clock'
+import { showOnFailure } from '../harness/input.ts'
 import { expectImmediate, observe, outcome, settle } from '../harness/observe.ts'
 import { TracedClock, traced } from '../harness/traced.ts'
 import { describeJoin } from './fixtures/describe-join.ts'
@@ -46,6 +48,19 @@ describe('cancelling', () => {
     group.cancel('enough')
     const states = signals.map((signal) => (signal.aborted ? 'aborted' : 'not aborted'))
     expect(states, 'the signals of a and b: abort them synchronously in cancel').toEqual(['aborted', 'aborted'])
+  })
+
+  test('a task that cancels the group before its first await is cancelled too', () => {
+    const group = new TaskGroup(new VirtualClock())
+    showOnFailure(() => "Input: a task that calls group.cancel('enough') as soon as it is spawned")
+    let ownSignal: AbortSignal | undefined
+    group.spawn('cancels at once', (signal) => {
+      ownSignal = signal
+      group.cancel('enough')
+      return untilCancelled(signal)
+    })
+    const rule = 'cancel must abort the signal of every task, even of one that `spawn` is still starting (its reason)'
+    expect(ownSignal?.reason, rule).toBe('enough')
   })
 
   test('without a reason, every task gets the default reason of the group’s signal', async () => {

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, test } from 'vitest'
 import { sleep } from '#message-passing/clock'
 import { TaskGroup } from '#message-passing/task-group'
+import { countListeners } from '../harness/listeners.ts'
 import { expectImmediate, type Observed, observe, outcome, settle } from '../harness/observe.ts'
 import { TracedClock, traced } from '../harness/traced.ts'
 import { describeJoin } from './fixtures/describe-join.ts'
@@ -33,6 +34,14 @@ describe('a group that is over', () => {
     group.cancel('too late')
     expect(clock.pending, 'cancel must do nothing once the group is over').toBe(0)
     expect(group.signal.aborted, 'cancel must do nothing once the group is over').toBe(false)
+  })
+
+  test('a joined group has no listener left on its own signal', async () => {
+    const group = traced('group', TaskGroup, new TracedClock())
+    const listeners = countListeners(group.signal)
+    for (const name of ['a', 'b', 'c']) group.spawn(name, async () => {})
+    await expectImmediate(group.join(), 'all three tasks have ended')
+    expect(listeners(), 'a group that is over must have removed every listener that it added to `group.signal`').toBe(0)
   })
 
   const endings: Record<string, (group: TaskGroup) => void> = {

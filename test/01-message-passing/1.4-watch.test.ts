@@ -23,6 +23,16 @@ describe('the value', () => {
     ).toBe('b')
   })
 
+  test('is received as the same object, not as a copy', async () => {
+    const [initial, next] = [{ leader: 'a' }, { leader: 'b' }]
+    const watch = traced('watch', Watch<{ leader: string }>, initial)
+    const watcher = watch.watcher()
+    const rule = 'a watcher must receive the value itself, not a copy'
+    expect(await expectImmediate(watcher.receive(), 'the current value'), rule).toBe(initial)
+    watch.set(next)
+    expect(await expectImmediate(watcher.receive(), 'there is a new value'), rule).toBe(next)
+  })
+
   test('can be anything, including undefined', async () => {
     const watch = traced('watch', Watch<number | undefined>, undefined)
     const watcher = watch.watcher()

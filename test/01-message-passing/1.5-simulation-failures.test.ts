@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { sleep } from '#message-passing/clock'
 import { Simulation } from '#message-passing/simulation'
 import type { HostProgram } from '#message-passing/simulation/host'
+import { traced } from '../harness/traced.ts'
 import { createSimulationFixture, failureOf, formatFailure, runToEnd, runUntil } from './fixtures/simulation-fixture.ts'
 
 describe('a failing program ends the run with its host and the time', () => {
@@ -32,6 +33,21 @@ describe('a failing program ends the run with its host and the time', () => {
     expect(failure, '`host` is the name of the host that failed').toHaveProperty('host', 'printer')
     expect(failure, '`cause` is what the program threw').toHaveProperty('cause', outOfPaper)
     expect(simulation.nowMs, 'the loop must stop at the event that caused the failure').toBe(atMs)
+  })
+
+  test('at a restart between two runs, even if no event follows', async () => {
+    const simulation = traced('simulation', Simulation, { seed: 1 })
+    let starts = 0
+    simulation.host('printer', () => {
+      starts += 1
+      if (starts > 1) fail()
+    })
+    await runUntil(simulation, 7)
+    simulation.crash('printer')
+    simulation.restart('printer')
+    const rule = 'the program of printer threw at its restart: the next run must fail with HostFailed'
+    const failure = await failureOf(runUntil(simulation, 100), rule)
+    expect(formatFailure(failure), rule).toEqual(['HOST_FAILED', 'printer failed at 7 ms: out of paper'])
   })
 
   test('a crashed program can no longer fail the run', async () => {

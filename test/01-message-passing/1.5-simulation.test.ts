@@ -3,7 +3,7 @@ import { CLOSED } from '#message-passing/channel'
 import { sleep } from '#message-passing/clock'
 import { Simulation } from '#message-passing/simulation'
 import { Trace } from '#message-passing/simulation/trace'
-import { traced } from '../harness/traced.ts'
+import { traced, traceStep } from '../harness/traced.ts'
 import {
   createSimulationFixture,
   endOf,
@@ -114,6 +114,23 @@ describe('between two events', () => {
     simulation.at(10, () => happened.push('next'))
     await runUntil(simulation, 10)
     expect(happened, 'promises must also settle after an event that has no host').toEqual(['a is through', 'next'])
+  })
+
+  test('promises also settle before the first event of the next run', async () => {
+    const simulation = traced('simulation', Simulation, { seed: 1 })
+    const happened: string[] = []
+    const door = deferred()
+    simulation.host('a', async () => {
+      await door.promise
+      happened.push(`a is through at ${simulation.nowMs}`)
+    })
+    simulation.at(20, () => happened.push('next'))
+    await runUntil(simulation, 10)
+    traceStep('the promise that host a awaits is resolved')
+    door.resolve()
+    await runUntil(simulation, 20)
+    const rule = 'every promise must have settled before an event runs, even before the first event of a run'
+    expect(happened, rule).toEqual(['a is through at 10', 'next'])
   })
 })
 
@@ -237,6 +254,20 @@ describe('invariants', () => {
       rule: 'one light is on',
       seen: '2 are on',
     })
+  })
+
+  test('are also checked after each event of a host whose program is not async', async () => {
+    const simulation = traced('simulation', Simulation, { seed: 1 })
+    let lights = 1
+    simulation.rules.always('one light is on', () => lights === 1 || `${lights} are on`)
+    simulation.host('switch', (host) => {
+      host.clock.schedule(10, () => lights++)
+      host.clock.schedule(20, () => lights--)
+    })
+    const rule =
+      'the timers of a synchronous host left two lights on from 10 to 20 ms: check the invariants after every event, even if no promise has to settle'
+    const failure = await failureOf(runUntil(simulation, 100), rule)
+    expect(formatFailure(failure), rule).toEqual(['RULE_BROKEN', 'one light is on', 'but at 10 ms: 2 are on'])
   })
 
   test('are checked only after promises have settled', async () => {

@@ -93,4 +93,11 @@ export const mutants: readonly Mutant[] = [
     replace: 'if (signal !== undefined) signal.onabort = abort',
     caughtBy: 'a shared signal cancels every waiting select, even after others have completed',
   },
+  {
+    name: 'waits in the written order, so the same timer wins every tie',
+    file,
+    find: 'for (const name of names) {\n    const withdraw',
+    replace: 'for (const name of Object.keys(operations)) {\n    const withdraw',
+    caughtBy: 'timers that are due at the same time take turns too',
+  },
 ]

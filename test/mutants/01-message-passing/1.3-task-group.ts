@@ -76,4 +76,20 @@ export const mutants: readonly Mutant[] = [
     replace: '',
     caughtBy: 'a failure that no join has reported is reported',
   },
+  {
+    name: 'leaves a listener on the group’s signal for each task',
+    file,
+    find: 'this.#running.add(running)',
+    replace:
+      "this.#running.add(running)\n    this.signal.addEventListener('abort', () => running.controller.abort(this.signal.reason))",
+    caughtBy: 'a joined group has no listener left on its own signal',
+  },
+  {
+    name: 'tracks a task only after it has started',
+    file,
+    find: 'this.#running.add(running)\n    const run = async () => {\n      try {\n        await task(running.controller.signal)',
+    replace:
+      'const run = async () => {\n      try {\n        const started = task(running.controller.signal)\n        this.#running.add(running)\n        await started',
+    caughtBy: 'a task that cancels the group before its first await is cancelled too',
+  },
 ]

@@ -85,4 +85,11 @@ export const mutants: readonly Mutant[] = [
     replace: '',
     caughtBy: 'set throws and leaves the value unchanged',
   },
+  {
+    name: 'copies a watched value, as a broadcast copies its messages',
+    file: `${folder}/watch.ts`,
+    find: 'this.#value = value',
+    replace: 'this.#value = structuredClone(value)',
+    caughtBy: 'is received as the same object, not as a copy',
+  },
 ]

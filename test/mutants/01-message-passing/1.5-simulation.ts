@@ -78,4 +78,26 @@ export const mutants: readonly Mutant[] = [
     replace: '(message) => message',
     caughtBy: 'is not affected when the sender later mutates it',
   },
+  {
+    name: 'checks the invariants only after events that let promises settle',
+    file: `${folder}/simulation/simulation.ts`,
+    find: 'if (this.#step()) await macrotask()\n      this.#throwFailure()\n      this.#checkRules()',
+    replace:
+      'const mustSettle = this.#step()\n      if (mustSettle) await macrotask()\n      this.#throwFailure()\n      if (mustSettle) this.#checkRules()',
+    caughtBy: 'are also checked after each event of a host whose program is not async',
+  },
+  {
+    name: 'starts a run before promises have settled',
+    file: `${folder}/simulation/simulation.ts`,
+    find: 'await macrotask()\n    this.#throwFailure()\n    for',
+    replace: 'this.#throwFailure()\n    for',
+    caughtBy: 'promises also settle before the first event of the next run',
+  },
+  {
+    name: 'overlooks a program that failed between two runs',
+    file: `${folder}/simulation/simulation.ts`,
+    find: 'this.#throwFailure()\n    for',
+    replace: 'for',
+    caughtBy: 'at a restart between two runs, even if no event follows',
+  },
 ]
