@@ -87,6 +87,22 @@ const defaults: readonly (readonly [rule: string, row: Row])[] = [
     example('a present optional field is written, even if it is 0', struct({ a: optional(u32) }), { a: 0 }, '08 00'),
   ],
   [
+    'a present optional field must be written even if it has the default value, or it would be read as absent',
+    example(
+      'a present optional field is written, even if it is empty, false or another default',
+      struct({
+        a: optional(string),
+        b: optional(bytes),
+        c: optional(bool),
+        d: optional(i64),
+        e: optional(f64),
+        f: optional(literal('x', 'y')),
+      }),
+      { a: '', b: new Uint8Array(0), c: false, d: 0n, e: 0, f: 'x' },
+      '0a 00 12 00 18 00 20 00 29 00 00 00 00 00 00 00 00 30 00',
+    ),
+  ],
+  [
     'an absent field must be omitted',
     example('an absent optional field', struct({ a: optional(u32), b: u32 }), { b: 7 }, '10 07'),
   ],

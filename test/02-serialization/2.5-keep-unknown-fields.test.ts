@@ -1,8 +1,17 @@
 import { describe, expect, test } from 'vitest'
-import { EIGHT_BYTES, FOUR_BYTES, LENGTH_PREFIXED, readTag, VARINT, type WireType } from '#serialization/protobuf/wire'
+import {
+  EIGHT_BYTES,
+  FOUR_BYTES,
+  GROUP,
+  LENGTH_PREFIXED,
+  readTag,
+  VARINT,
+  type WireType,
+} from '#serialization/protobuf/wire'
 import { Reader } from '#serialization/reader'
 import { skipValue, UnknownFields } from '#serialization/unknown-fields'
 import { showOnFailure } from '../harness/input.ts'
+import { returned } from '../harness/observe.ts'
 import { traced } from '../harness/traced.ts'
 import { fromHex, hex } from './fixtures/hex.ts'
 import { differenceOf, expectMalformed, input } from './fixtures/input.ts'
@@ -26,6 +35,14 @@ describe('skipValue', () => {
       reader.remaining,
       'skipValue must consume exactly one value of its wire type, including a length prefix and its bytes (the bytes left)',
     ).toBe(1)
+  })
+
+  test('a group: skips nothing, because readTag has consumed it', () => {
+    const reader = new Reader(input('0b 08 01 0c 10 02')) // a group in field 1, and then field 2
+    readTag(reader)
+    const rule = 'skipValue must do nothing for a GROUP, because `readTag` has consumed the whole group, 0b to 0c'
+    returned(() => skipValue(reader, GROUP), rule)
+    expect(reader.remaining, `${rule} (the bytes left)`).toBe(2)
   })
 
   test.each(values)('%s: is rejected if it is truncated', (name, wireType, digits) => {
@@ -76,6 +93,7 @@ describe('the unknown fields of a message', () => {
   test.each([
     ['one', '08 96 01'],
     ['one of each wire type', '09 01 02 03 04 05 06 07 08 12 01 61 1d 01 02 03 04 20 01'],
+    ['a group, from its start tag to its end tag', '0b 08 01 0c 10 02'],
     ['in their original order, not sorted by number', '18 01 08 02 10 03'],
     ['a repeated field number', '0a 01 61 0a 01 62 0a 00'],
     ['a two-byte tag', '82 01 01 61'],

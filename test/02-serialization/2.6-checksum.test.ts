@@ -1,6 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { crc32c } from '#serialization/checksum'
+import { show, showOnFailure } from '../harness/input.ts'
 import { checkProperty } from '../harness/property.ts'
 import { fromHex, hex } from './fixtures/hex.ts'
 import { flipped } from './fixtures/log-file.ts'
@@ -68,6 +69,19 @@ describe('the checksum of input in pieces', () => {
       story.record(`byte by byte, the checksum of ${hex(bytes)} is ${digitsOf(sum)}`)
       expect(digitsOf(crc32c(bytes)), 'a single call must give the same checksum').toBe(digitsOf(sum))
     }))
+
+  test('is the same for long input, however many bytes follow the last whole word', () => {
+    const bytes = Uint8Array.from({ length: 4_200 }, (_, index) => index % 251).subarray(1)
+    const lengths = [300, 4_096].flatMap((least) => Array.from({ length: 16 }, (_, more) => least + more))
+    const rule = 'a single call must give the same checksum as one call for each byte'
+    let [sum, at] = [0, 0]
+    for (const length of lengths) {
+      for (; at < length; at++) sum = crc32c(bytes.slice(at, at + 1), sum)
+      const view = bytes.subarray(0, length)
+      showOnFailure(() => `Input: a view of ${length} bytes with a byteOffset of 1, ${show(view)}`)
+      expect(digitsOf(crc32c(view)), rule).toBe(digitsOf(sum))
+    }
+  })
 })
 
 describe('the checksum of damaged bytes', () => {

@@ -78,4 +78,11 @@ export const mutants: readonly Mutant[] = [
     place`,
     caughtBy: 'the last string of a list is missing',
   },
+  {
+    name: 'omits an optional string that is empty',
+    file: `${folder}/protobuf/protobuf.ts`,
+    find: '(!optional && isDefault(schema, part))',
+    replace: "((!optional || schema.kind === 'string') && isDefault(schema, part))",
+    caughtBy: 'a present optional field is written, even if it is empty',
+  },
 ]

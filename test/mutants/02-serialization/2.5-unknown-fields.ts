@@ -39,4 +39,11 @@ export const mutants: readonly Mutant[] = [
     if (others.length === 0) return only.bytes.subarray(only.from, only.to)`,
     caughtBy: 'do not change when the input buffer is reused:',
   },
+  {
+    name: 'skips a group as if it had a length',
+    file: `${folder}/protobuf/unknown-fields.ts`,
+    find: 'return // `readTag` has stepped over it',
+    replace: 'reader.prefixed()',
+    caughtBy: 'a group: skips nothing, because readTag has consumed it',
+  },
 ]

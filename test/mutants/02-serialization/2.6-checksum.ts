@@ -74,4 +74,11 @@ export const mutants: readonly Mutant[] = [
     replace: 'const later = undefined',
     caughtBy: 'is corrupt: sector 1 of the middle record',
   },
+  {
+    name: 'skips the last bytes of a long input',
+    file: `${folder}/log/checksum.ts`,
+    find: '    }\n  }\n  for (; index + 4',
+    replace: '    }\n    return ~remainder >>> 0\n  }\n  for (; index + 4',
+    caughtBy: 'is the same for long input',
+  },
 ]

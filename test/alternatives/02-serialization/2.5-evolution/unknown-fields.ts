@@ -1,6 +1,6 @@
 /** Alternative unknown fields: they are collected in one array, which doubles when full and is trimmed at the end. */
 import { Malformed } from '#serialization/codec/decoded'
-import { EIGHT_BYTES, FOUR_BYTES, VARINT, type WireType } from '#serialization/protobuf/wire'
+import { EIGHT_BYTES, FOUR_BYTES, GROUP, VARINT, type WireType } from '#serialization/protobuf/wire'
 import type { Reader } from '#serialization/reader'
 
 export const UNKNOWN_FIELDS: unique symbol = Symbol('unknown fields')
@@ -10,6 +10,7 @@ export const UNKNOWN_FIELDS_CASE: unique symbol = Symbol('case of the unknown fi
 export const UNKNOWN_BESIDE_CASE: unique symbol = Symbol('unknown fields beside the case')
 
 export function skipValue(reader: Reader, wireType: WireType): void {
+  if (wireType === GROUP) return
   const start = reader.at
   if (wireType === VARINT) {
     let count = 1
