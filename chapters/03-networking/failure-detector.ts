@@ -1,6 +1,6 @@
 // Exercise 3.6 is optional. The chapter's own task is in chapters/minikv/: see docs/03-networking/minikv.md.
 // Read docs/03-networking/3.6-failure-detector.md, fill in each `unimplemented` body, and run `npm run check 3.6`.
-// Stub 6c0350e5: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub e1196b7f: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * The φ accrual failure detector (Hayashibara, Défago, Yared and Katayama,
@@ -87,6 +87,9 @@ export class FailureDetector {
    * Returns the level of suspicion for the silence since the last heartbeat. It
    * is close to 0 right after a heartbeat, and always finite. Takes
    * O(windowSize) time.
+   *
+   * Uses the population's standard deviation, not the sample's: the variance of
+   * n intervals is their sum of squared deviations divided by n, not by n - 1.
    *
    * @exercise 3.6b Compute how unlikely the current silence is, given the
    * recorded intervals.

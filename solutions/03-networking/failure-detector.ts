@@ -87,6 +87,9 @@ export class FailureDetector {
    * is close to 0 right after a heartbeat, and always finite. Takes
    * O(windowSize) time.
    *
+   * Uses the population's standard deviation, not the sample's: the variance of
+   * n intervals is their sum of squared deviations divided by n, not by n - 1.
+   *
    * @exercise 3.6b Compute how unlikely the current silence is, given the
    * recorded intervals.
    */

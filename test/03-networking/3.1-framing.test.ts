@@ -1,6 +1,8 @@
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { encodeFrame, Frames, FrameTooLong, frameHeader } from '#networking/framing'
+import { showOnFailure } from '../harness/input.ts'
+import { returned } from '../harness/observe.ts'
 import { checkProperty } from '../harness/property.ts'
 import { traced } from '../harness/traced.ts'
 import { allSplits, cutInto, joined } from './fixtures/all-splits.ts'
@@ -48,6 +50,24 @@ describe('messages on a stream', () => {
         'a completed frame must reset the decoder’s state, so that isWithinFrame is false',
       ).toBe(false)
     }))
+
+  test('may be large', () => {
+    const payload = new Uint8Array(1_000_000).fill(7)
+    showOnFailure(() => 'Input: a payload of 1,000,000 bytes, whose frame arrives in two chunks')
+    const rule =
+      'a large payload must be framed and decoded too: spreading its bytes into a call exceeds the argument limit'
+    const frame = returned(() => encodeFrame(payload), rule)
+    const frames = new Frames({ frameBytesMax: payload.length })
+    const arrived = [...cutInto(frame, [600_000])].flatMap((chunk) => returned(() => frames.push(chunk), rule))
+    expect(
+      arrived.map(({ length }) => length),
+      'each payload must be returned once, and whole (the lengths)',
+    ).toEqual([payload.length])
+    expect(
+      arrived[0]?.findIndex((byte) => byte !== 7),
+      'the payload must be returned unchanged (the first offset that differs)',
+    ).toBe(-1)
+  })
 
   test('are returned as soon as their last byte arrives', () => {
     const frames = traced('frames', Frames, { frameBytesMax: 9 })

@@ -56,6 +56,18 @@ describe('a client', () => {
     ])
   })
 
+  test.each(['keeps up', 'has caught up'])('that %s gets all responses, even if they need several writes', (state) => {
+    const client = new LineClient()
+    client.send(`SET a ${'v'.repeat(10_000)}\n`)
+    client.isReading = state === 'keeps up'
+    client.send('GET a\n'.repeat(30)) // requests 300 KB of responses
+    if (!client.isReading) client.read()
+    expect(
+      client.answers.length,
+      'while `write` returns true, the server must keep writing until every command has its response (the number of responses)',
+    ).toBe(31)
+  })
+
   test('may send a command in parts, and gets the response once it is complete', () => {
     const client = new LineClient()
     client.send('SET a 1\nGE')

@@ -7,6 +7,11 @@ import { traceStep } from '../harness/traced.ts'
 
 const NOTHING = new Uint8Array(0)
 
+function answerOf(kind: Answer['kind'], id: CallId): Answer {
+  if (kind === 'failure') return { kind, id, code: 'NOT_FOUND', mayHaveHappened: false, message: 'no such row' }
+  return kind === 'end' ? { kind, id } : { kind, id, payload: NOTHING }
+}
+
 /** The calls on one connection. The check acts as the server, and the fixture records what the callers receive. */
 class CallsFixture {
   /** The requests sent since `sent` was last read, such as `call 1` or `cancel 1`. */
@@ -29,10 +34,9 @@ class CallsFixture {
     })
   }
 
-  answer(kind: 'reply' | 'item' | 'end', id: CallId): void {
-    const answer: Answer = kind === 'end' ? { kind, id } : { kind, id, payload: NOTHING }
+  answer(kind: Answer['kind'], id: CallId): void {
     traceStep(`the server sends ${kind} ${id}`)
-    this.calls.receive(answer)
+    this.calls.receive(answerOf(kind, id))
   }
 
   giveUp(id: CallId): void {
@@ -72,11 +76,12 @@ describe('a response', () => {
     expect(client.delivered, rule).toEqual([`ada: item ${id}`, `ada: item ${id}`, `ada: end ${id}`])
   })
 
-  test('ends its call, and later responses to that call are dropped', () => {
+  const finalKinds = ['reply', 'end', 'failure'] as const
+  test.each(finalKinds)('of kind %s ends its call, and later responses to that call are dropped', (kind) => {
     const client = new CallsFixture()
     const id = client.call('ada')
-    client.answer('reply', id)
-    client.answer('reply', id)
+    client.answer(kind, id)
+    client.answer(kind, id)
     expect(
       client.delivered,
       'a final response must remove its call, so that later responses to it are dropped',

@@ -84,7 +84,9 @@ describe('a call', () => {
       refusal,
       'a payload that cannot be decoded must fail with a Refusal of INTERNAL, which is definite because no handler ran',
     ).toMatch(/^1: INTERNAL, did not happen: /)
-    expect(refusal, 'the message must say what is wrong with the payload').toContain('offset 0')
+    const rule = 'the message must describe the problem in words'
+    expect(refusal, rule).toMatch(/did not happen: \s*\S/)
+    expect(refusal, rule).not.toContain('[object Object]')
     expect(seen, 'the handler must get only values of its request type').toEqual(['four'])
   })
 
@@ -234,6 +236,20 @@ describe('a call counts as running', () => {
       client.dispatch.size,
       'a call must count as running from before it starts until its final response, whether that is a result or a failure',
     ).toBe(0)
+  })
+
+  test('until its handler finishes, even after its deadline', async () => {
+    const slow = new ManualHandler()
+    const client = new OneClient(slow.length)
+    client.call(1, 'four', { remainingMs: 100 })
+    await client.clock.advance(200)
+    const early = await client.answers()
+    const rule = 'a call must count as running until its handler finishes, even after its deadline has passed'
+    expect(client.dispatch.size, rule).toBe(1)
+    slow.finish('four')
+    const answers = [...early, ...(await client.answers())]
+    expect(answers, 'every call must get exactly one final response, even after its deadline').toHaveLength(1)
+    expect(client.dispatch.size, 'a call must stop counting as running once its handler has finished').toBe(0)
   })
 })
 

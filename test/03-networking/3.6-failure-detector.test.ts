@@ -201,6 +201,17 @@ describe('unusual intervals', () => {
     ).toBeCloseTo(0.8, 2)
   })
 
+  test('equal intervals that have a fraction leave phi finite', () => {
+    const rule =
+      'phi must be finite, and log10(2) for a silence of the mean interval, even if rounding makes a variance of 0 negative'
+    for (const intervalMs of [33.3, 99.9, 100.1, 100.3, 100.7]) {
+      for (const count of [3, 10, 50]) {
+        const server = after(...repeated(count, intervalMs))
+        expect(server.phiAfter(intervalMs), rule).toBeCloseTo(Math.log10(2), 3)
+      }
+    }
+  })
+
   test('one lost heartbeat is not a failure, but three are', () => {
     const server = new MonitoredServer().heartbeats(...repeated(50, 100))
     expect(server.phiAfter(200), 'the heartbeat after the lost one is due').toBeLessThan(5)

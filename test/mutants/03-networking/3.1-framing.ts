@@ -79,4 +79,11 @@ export const mutants: readonly Mutant[] = [
     replace: ') & 0x7fffffff',
     caughtBy: 'is rejected with its exact length',
   },
+  {
+    name: 'spreads a payload into the arguments of a call',
+    file: framing,
+    find: 'frame.set(payload, HEADER_BYTES)',
+    replace: 'frame.set(Array.of(...payload), HEADER_BYTES)',
+    caughtBy: 'may be large',
+  },
 ]

@@ -95,4 +95,11 @@ export const mutants: readonly Mutant[] = [
       return`,
     caughtBy: 'gets its ERR only after the pending responses if the client is behind',
   },
+  {
+    name: 'writes only one batch to a client that keeps up',
+    file,
+    find: 'while (!this.#isBehind &&',
+    replace: 'if (!this.#isBehind &&',
+    caughtBy: 'gets all responses, even if they need several writes',
+  },
 ]

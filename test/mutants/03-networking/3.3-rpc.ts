@@ -99,4 +99,26 @@ export const mutants: readonly Mutant[] = [
     replace: 'if (id === this.#lastId || this.#running.get(id) !== undefined)',
     caughtBy: 'is a protocol violation long after its call has finished',
   },
+  {
+    name: 'keeps a call in flight after the server has sent a failure',
+    file: calls,
+    find: "if (answer.kind !== 'item') this",
+    replace: "if (answer.kind === 'reply' || answer.kind === 'end' || this.#closedBy !== undefined) this",
+    caughtBy: 'of kind failure ends its call',
+  },
+  {
+    name: 'stops counting a call at its deadline while its handler is still running',
+    file: dispatch,
+    find: 'this.#running.set(id, call)',
+    replace:
+      "this.#running.set(id, call)\n    call.signal.addEventListener('abort', () => call.dueMs <= this.#clock.now() && this.#running.delete(id))",
+    caughtBy: 'until its handler finishes, even after its deadline',
+  },
+  {
+    name: 'puts the decoder’s error object into the message',
+    file: dispatch,
+    find: 'explain(request.error)',
+    replace: 'request.error',
+    caughtBy: 'with an invalid payload is rejected before the handler runs',
+  },
 ]

@@ -74,4 +74,11 @@ export const mutants: readonly Mutant[] = [
     replace: 'if (!intervalMs || intervalMs > this.#outageMs) return',
     caughtBy: 'records an interval of 0 ms',
   },
+  {
+    name: 'subtracts the squared mean from the mean square, which rounding can make negative',
+    file,
+    find: '(intervalMs - meanMs) ** 2)',
+    replace: 'intervalMs ** 2) - meanMs ** 2',
+    caughtBy: 'equal intervals that have a fraction leave phi finite',
+  },
 ]
