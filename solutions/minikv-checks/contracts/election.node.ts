@@ -45,6 +45,11 @@ function nonLeadersAt(probe: Probe): readonly Setup[] {
   return setupsAt(probe).filter(({ role }) => role !== 'leader')
 }
 
+/** Adds a node with a compacted log, once the reader's program takes snapshots. */
+function withCompacted({ position }: Probe, setups: readonly Setup[]): readonly Setup[] {
+  return hasReached(position, '7a.3') ? [...setups, { isCompacted: true }] : setups
+}
+
 function leaderOf({ role }: FakeNode): string | undefined {
   return role.name === 'follower' ? role.leader : undefined
 }
@@ -293,9 +298,9 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
   }),
 
   contract('5b.7', (probe, election, { saysEnd, recentLog }) => {
-    for (const log of ENDINGS)
-      saysEnd(hasSentEnd(new FakeNode(probe, election, { log }).handle('startElection'), log), expectEnd(log))
-    for (const [[log, other], setup] of product(LOG_PAIRS, setupsAt(probe))) {
+    for (const [log, setup] of product(ENDINGS, withCompacted(probe, [{}])))
+      saysEnd(hasSentEnd(new FakeNode(probe, election, { ...setup, log }).handle('startElection'), log), expectEnd(log))
+    for (const [[log, other], setup] of product(LOG_PAIRS, withCompacted(probe, setupsAt(probe)))) {
       const term = termFor(log, other)
       const effects = askForVote(new FakeNode(probe, election, { ...setup, term, log }), 'b', other)
       const [hasVoted, isRecent] = [hasSent(effects, 'vote', ['b'], term), isAsRecent(other, log)]
@@ -317,8 +322,7 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
   }),
 
   contract('7c.4', (probe, election, { asksFirst, saysYes, changesNothing, countsApart }) => {
-    for (const setup of nonLeadersAt(probe)) {
-      const log = [1, 1]
+    for (const [log, setup] of product(ENDINGS, withCompacted(probe, nonLeadersAt(probe)))) {
       const node = new FakeNode(probe, election, { ...setup, log })
       const effects = node.handle('startPreVote')
       asksFirst(
@@ -376,7 +380,7 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
       ask({ ...setup, silenceMs }, [], silenceMs > TIMEOUT_MS, describeSilence(silenceMs))
     for (const [log, other] of LOG_PAIRS) {
       const logs = { term: termFor(log, other), log }
-      for (const setup of setupsAt(probe)) {
+      for (const setup of withCompacted(probe, setupsAt(probe))) {
         if (setup.role === 'leader') ask({ ...setup, ...logs }, other, false, 'it is a working leader itself')
         else ask({ ...setup, ...logs }, other, isAsRecent(other, log), compareLogs(other, log))
       }

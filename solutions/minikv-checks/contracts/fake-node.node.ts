@@ -30,6 +30,8 @@ export interface Setup {
   readonly leader?: string
   readonly votedFor?: string
   readonly log?: Terms
+  /** Whether a snapshot has replaced all entries, so that only the last one's term is known. */
+  readonly isCompacted?: boolean
   /** The time since the last message from a leader. */
   readonly silenceMs?: number
 }
@@ -72,7 +74,7 @@ export class FakeNode implements ElectionNode {
       term: setup.term ?? TERM,
       votedFor,
       lastIndex: log.length,
-      termAt: (index: number) => log[index - 1] ?? 0,
+      termAt: (index: number) => (setup.isCompacted && index < log.length ? 0 : (log[index - 1] ?? 0)),
       setTerm: (term: number, votedFor: string | null = null): void => void Object.assign(state, { term, votedFor }),
     }
     this.state = state
@@ -133,9 +135,10 @@ export class FakeNode implements ElectionNode {
   }
 
   #circumstances(): string {
-    const { silenceMs = Infinity } = this.#setup
+    const { silenceMs = Infinity, isCompacted } = this.#setup
+    const compacted = isCompacted ? '. Its log is compacted, so termAt returns 0 before the last index' : ''
     const silence = silenceMs === Infinity ? '' : `. Its last message from a leader came ${silenceMs} ms ago`
-    return `${silence}. The ${this.members.length === 1 ? 'only member is' : 'members are'} ${listOf(this.members)}`
+    return `${compacted}${silence}. The ${this.members.length === 1 ? 'only member is' : 'members are'} ${listOf(this.members)}`
   }
 }
 

@@ -1,7 +1,9 @@
 /** The direct checks of `follower.ts`: every append of a small log, at every small log. */
 
+import { isDeepStrictEqual } from 'node:util'
 import type * as Follower from '#minikv/follower'
 import type { AppendReply } from '#minikv/messages'
+import type { Entry } from '#minikv/raft-state'
 import { type Contract, contractsOf, type Demand } from '#minikv-checks/contracts/contract'
 import {
   agreementOf,
@@ -16,7 +18,7 @@ import {
 } from '#minikv-checks/contracts/fake-log'
 import { product, range } from '#minikv-checks/contracts/inputs'
 import type { ShownLog } from '#minikv-checks/contracts/log-table'
-import type { Probe } from '#minikv-checks/contracts/probe.node'
+import { type Probe, show } from '#minikv-checks/contracts/probe.node'
 import { FOLLOWER_MISTAKES } from '#minikv-checks/contracts/raft-mistakes'
 import { countOf, listOf, spanOf } from '#minikv-checks/contracts/wording'
 import { hasReached } from '#minikv-checks/step-order'
@@ -157,6 +159,32 @@ function expectCommit(each: Case): string {
   return `end with commit index ${provenCommit(each)}, by committing up to ${limit}${unproven}`
 }
 
+/** Delivers the kinds of entry that later checkpoints add, once the reader has reached those. */
+function checkLaterEntries(probe: Probe, follower: typeof Follower, matches: Demand): void {
+  const entries: Entry[] = []
+  if (hasReached(probe.position, '5b.8')) entries.push({ term: 1, request: null })
+  if (hasReached(probe.position, '7d.3'))
+    entries.push({ term: 1, request: null, membership: { members: [], removed: ['x'] } })
+  for (const entry of entries) {
+    const log = new FakeLog([])
+    probe.call('acceptAppend', `a follower with an empty log gets an append with the first entry, ${show(entry)}`, () =>
+      follower.acceptAppend(log, {
+        type: 'append',
+        previousIndex: 0,
+        previousTerm: 0,
+        entries: [entry],
+        commitIndex: 0,
+      }),
+    )
+    matches(
+      isDeepStrictEqual(log.entries, [entry]),
+      'store the entry as it is, with all of its fields',
+      `the log's entries are ${show(log.entries)}`,
+      FOLLOWER_MISTAKES.differs,
+    )
+  }
+}
+
 /** Each task admits more of the cases: first the appends in order, then gaps and copies, and then conflicts. */
 export const FOLLOWER_CONTRACTS: readonly Contract[] = [
   contract('5b.3', (probe, follower, { appends, namesEnd, commits }) => {
@@ -231,6 +259,7 @@ export const FOLLOWER_CONTRACTS: readonly Contract[] = [
         )
       if (!accepted || end <= agreed) keeps(log.startsWith(own), () => expectKept(each), describeDropped(each, log))
     }
+    checkLaterEntries(probe, follower, matches)
   }),
 
   contract('5b.6', (probe, follower, { commitsProven }) => {

@@ -54,6 +54,11 @@ function reply(probe: Probe, rules: typeof IndexRules, follower: Indexes, accept
   return before
 }
 
+/** Returns where the leader's log ends, and up to three replies. Only the states that a rule reaches by itself are fair. */
+function replyRuns(outcomes: readonly boolean[]): [last: number, replies: [accepted: boolean, index: number][]][] {
+  return REPLY_RANGES.flatMap(({ last, named }) => product([last], sequences(product(outcomes, named), 1, 3)))
+}
+
 function majorityOf(values: readonly number[]): number {
   return Math.max(...values.filter((value) => values.filter((each) => each >= value).length > values.length / 2))
 }
@@ -182,11 +187,11 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
         `return { nextIndex: ${last + 1}, matchIndex: 0 }: the leader sends what follows its last entry, and the follower has confirmed nothing yet`,
       )
     }
-    const runs = REPLY_RANGES.flatMap(({ last, named }) => product([last], sequences(named, 2)))
-    for (const [last, confirmed] of runs) {
+    for (const [last, replies] of replyRuns(hasReached(probe.position, '5b.4') ? [true, false] : [true])) {
       const follower = rules.initialIndexes(last)
-      for (const index of confirmed) {
-        const before = reply(probe, rules, follower, true, index)
+      for (const [accepted, index] of replies) {
+        const before = reply(probe, rules, follower, accepted, index)
+        if (!accepted) continue
         const expected = Math.max(before.matchIndex, index)
         highest(
           follower.matchIndex === expected,
@@ -203,11 +208,7 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
   }),
 
   indexes('5b.4', (probe, rules, { goesBack, skips }) => {
-    // Only the states that the reader's own rule can reach are fair.
-    const runs = REPLY_RANGES.flatMap(({ last, named }) =>
-      product([last], sequences(product([false, true], named), 1, 3)),
-    )
-    for (const [last, replies] of runs) {
+    for (const [last, replies] of replyRuns([false, true])) {
       const follower = rules.initialIndexes(last)
       for (const [accepted, index] of replies) {
         const { nextIndex, matchIndex } = reply(probe, rules, follower, accepted, index)
@@ -231,7 +232,7 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
   commit('5b.3', (probe, rules, { median, commitsMajority }) => {
     for (const values of [
       ...[3, 4, 5, 1, 2].flatMap((count) => sequences([0, 9, 10], count)),
-      ...sequences([2.5, -Infinity, Infinity], 1, 3),
+      ...sequences([2.1, -Infinity, Infinity], 1, 3),
     ]) {
       const input = () => `the values ${show(values)}, one for each member`
       const result = probe.call('reachedByMajority', input, () => rules.reachedByMajority([...values]))

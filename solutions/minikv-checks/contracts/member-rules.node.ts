@@ -129,17 +129,17 @@ export const MEMBER_CONTRACTS: readonly Contract[] = [
 
   contract('7d.7', (probe, rules, { onlyMembers, seesThrough }) => {
     // The node is neither the first nor the last of a list.
-    const having = (standing: (typeof STANDINGS)[number]) =>
-      membershipOf(
-        standing === 'a member' ? ['b', 'a', 'c'] : ['b', 'c'],
-        standing === 'removed' ? ['x', 'a', 'y'] : ['x', 'y'],
-      )
-    for (const [latest, committed] of product(STANDINGS, STANDINGS)) {
+    const having = (standing: (typeof STANDINGS)[number], alsoRemoved: readonly string[] = []) =>
+      membershipOf(standing === 'a member' ? ['b', 'a', 'c'] : ['b', 'c'], [
+        ...(standing === 'removed' ? ['x', 'a', 'y'] : ['x', 'y']),
+        ...alsoRemoved,
+      ])
+    for (const [leaving, latest, committed] of product([[], ['z']], STANDINGS, STANDINGS)) {
       if (STANDINGS.indexOf(committed) > STANDINGS.indexOf(latest)) continue
       const hasForgotten = latest === 'removed' && committed === 'unknown'
       const why = hasForgotten ? ', because a restart has taken its commit index back to before it joined' : ''
-      const input = `the node is ${LISTINGS[latest]} of the latest membership, and ${LISTINGS[committed]} of the committed one${why}`
-      const result = probe.call('mayLead', input, () => rules.mayLead('a', having(latest), having(committed)))
+      const input = `the node is ${LISTINGS[latest]} of the latest membership, and ${LISTINGS[committed]} of the committed one${why}${leaving.length > 0 ? ". Another node's removal is not committed yet" : ''}`
+      const result = probe.call('mayLead', input, () => rules.mayLead('a', having(latest, leaving), having(committed)))
       if (latest === 'removed')
         seesThrough(
           result === (committed !== 'removed'),

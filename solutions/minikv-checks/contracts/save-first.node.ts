@@ -165,7 +165,14 @@ export const SAVE_FIRST_CONTRACTS: readonly Contract[] = [
   }),
 
   turn('5c', async (probe, { finishTurn }, { savesFirst, runsAll, stops }) => {
-    for (const disk of ['takes 5 ms', 'rejects', 'takes minutes'] as const) {
+    const saves: readonly (readonly [disk: Disk, code?: string])[] = [
+      ['takes 5 ms'],
+      ['rejects'],
+      ['rejects', 'EIO'],
+      ['rejects', 'ENOSPC'],
+      ['takes minutes'],
+    ]
+    for (const [disk, code] of saves) {
       const fails = disk === 'rejects'
       const calls: string[] = []
       let isSaved = false
@@ -184,10 +191,11 @@ export const SAVE_FIRST_CONTRACTS: readonly Contract[] = [
         if (calls.push('save') > 1 && fails) stops(false, "reject with the first save's error, without saving again")
         await waitFor(probe, disk)
         probe.note(fails ? 'the save failed' : 'the save finished')
-        if (fails) throw new Error('EIO')
+        if (fails) throw Object.assign(new Error('the disk failed'), code && { code })
         isSaved = true
       }
-      probe.begin('finishTurn', `a turn whose save ${fails ? 'fails after 5 ms' : disk}`)
+      const failure = `fails after 5 ms${code === undefined ? '' : `, with the code ${code}`}`
+      probe.begin('finishTurn', `a turn whose save ${fails ? failure : disk}`)
       const steps = { save, send: step('send'), apply: step('apply'), report: step('report') }
       const { state } = await probe.outcome(() => finishTurn(steps))
       const hasRunAll = calls.toSorted().join() === 'apply,report,save,send'

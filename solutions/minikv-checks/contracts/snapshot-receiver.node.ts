@@ -132,13 +132,13 @@ function checkLargeSnapshot(probe: Probe, module: typeof Receiver, assembles: De
 
 /** Sends pieces of a snapshot whose last entry the follower has, from the start or since the previous piece. */
 function checkNeedlessPieces(probe: Probe, module: typeof Receiver, needless: Demand): void {
-  for (const [earlier, piece] of product(sequences(PIECES, 0, 1), PIECES)) {
-    const [accept, log] = [receiverFor(probe, module), new FakeLog(LEADER)]
+  for (const [start, earlier, piece] of product([0, LEADER.length], sequences(PIECES, 0, 1), PIECES)) {
+    const [accept, log] = [receiverFor(probe, module), new FakeLog(LEADER, start, start)]
     for (const each of earlier) accept(new FakeLog([]), each)
     const reply = accept(log, piece)
     needless(
       isConfirmation(reply, piece[0]) && log.installed === undefined,
-      `${expectConfirmation(piece[0])} at once, without installing, because the log already has entry ${piece[0]}${earlier.length > 0 ? ', which arrived in an append after the first call' : ''}`,
+      `${expectConfirmation(piece[0])} at once, without installing, because the log already has entry ${piece[0]}${earlier.length > 0 ? ', which arrived in an append after the first call' : ''}${start > 0 ? `. The commit index, ${start}, shows that, although termAt returns 0 for a compacted entry` : ''}`,
     )
   }
   for (const terms of [[], LEADER]) {
@@ -154,9 +154,23 @@ function checkNeedlessPieces(probe: Probe, module: typeof Receiver, needless: De
   }
 }
 
+/** A follower falls behind twice in one term. */
+function checkSecondSnapshot(probe: Probe, module: typeof Receiver, installs: Demand): void {
+  const [receiver, log] = [new module.SnapshotReceiver(), new FakeLog([])]
+  for (const index of [2, 4]) {
+    const input = `the follower has ${index === 2 ? 'an empty log' : 'installed the snapshot with index 2'}. Its receiver gets a whole snapshot that ends with entry ${index}`
+    probe.call(NAME, input, () => receiver.accept(log, installOf(index)))
+    installs(
+      hasInstalled(log, index),
+      `install the snapshot, because the follower has no entry ${index}`,
+      describeInstalled(log),
+    )
+  }
+}
+
 /** The checks of a whole snapshot, and of its pieces in any order. */
 export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
-  contract('7b.1', (probe, { SnapshotReceiver }, { installs, keepsLog, confirms }) => {
+  contract('7b.1', (probe, module, { installs, keepsLog, confirms }) => {
     const aroundTen = [TWO_DIGIT_LOG.slice(0, 9), TWO_DIGIT_LOG, Array(10).fill(9)]
     for (const [terms, index, leader] of [
       ...product(LOGS, range(1, LEADER.length), [LEADER]),
@@ -168,7 +182,7 @@ export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
         const log = new FakeLog(terms, commitIndex, isCompacted ? commitIndex : 0)
         const input = () =>
           `the follower has ${showLog(terms, commitIndex)}${isCompacted ? ', compacted up to there' : ''}. It gets a whole snapshot that ends with entry ${index} of term ${leader[index - 1]}`
-        const reply = probe.call(NAME, input, () => new SnapshotReceiver().accept(log, installOf(index)))
+        const reply = probe.call(NAME, input, () => new module.SnapshotReceiver().accept(log, installOf(index)))
         probe.note(() => `${describeInstalled(log)}; the commit index is ${log.commitIndex}`)
         if (agreed < index)
           installs(
@@ -187,6 +201,7 @@ export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
         )
       }
     }
+    checkSecondSnapshot(probe, module, installs)
   }),
 
   contract('7b.2', (probe, module, { assembles, counts, discards, needless }) => {
@@ -196,6 +211,7 @@ export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
       let [current, count] = [0, 0]
       for (const piece of pieces) {
         const [index, offset, end] = piece
+        if (index <= log.commitIndex) break
         const isSwitch = index !== current && count > 0
         if (index !== current) [current, count] = [index, 0]
         // The new commands of a piece that begins too early may be used, or ignored.
@@ -218,7 +234,10 @@ export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
         const isComplete = allowed[0] === TOTALS[index]
         if (log.installed !== undefined || isComplete) {
           whole(hasInstalled(log, index) && isConfirmation(reply, index), isComplete ? expectInstalled : expectCount)
-          break
+          // A follower can fall behind again in the same term, so the receiver continues with any later snapshot.
+          log.installed = undefined
+          count = 0
+          continue
         }
         const received = reply?.type === 'installReply' ? reply.received : Number.NaN
         partial(allowed.includes(received) && reply?.index === index && reply.accepted === offset <= count, expectCount)

@@ -97,8 +97,8 @@ describe('a mistake that only a large input or a long wait shows', { timeout: 12
 })
 
 describe("a mistake in Raft's rules that only some inputs show", { timeout: 120_000 }, () => {
-  test.for(RAFT_MISTAKES)('breaks $clause at $checkpoint', async ({ checkpoint, file, clause, edit }) => {
-    expect((await checkAlone(checkpoint, file, planted(file, edit)))?.violation?.clause).toBe(clause)
+  test.for(RAFT_MISTAKES)('breaks $clause at $checkpoint', async ({ checkpoint, position, file, clause, edit }) => {
+    expect((await checkAlone(checkpoint, file, planted(file, edit), position))?.violation?.clause).toBe(clause)
   })
 
   test('is no mistake if reads are answered as soon as all earlier terms are committed', async () => {

@@ -1,7 +1,8 @@
 /** Mistakes in Raft's rules that show only if two conditions meet, or if the inputs come in another order. */
 import type { RareMistake } from './size-mistakes.ts'
 
-export const RAFT_MISTAKES: readonly RareMistake[] = [
+/** `position` is the reader's checkpoint, if only later given code produces the input. */
+export const RAFT_MISTAKES: readonly (RareMistake & { readonly position?: string })[] = [
   {
     checkpoint: '5a.7',
     file: 'election.ts',
@@ -76,5 +77,67 @@ export const RAFT_MISTAKES: readonly RareMistake[] = [
     file: 'read-queue.ts',
     clause: 'promptly',
     edit: ['log.termAt(log.commitIndex) < log.term', 'log.termAt(log.commitIndex + 1) !== 0'],
+  },
+  {
+    checkpoint: '5c',
+    file: 'turn.ts',
+    clause: 'stops',
+    edit: ['save().then', 'save().catch((error) => error.code === "ENOSPC" ? save() : Promise.reject(error)).then'],
+  },
+  {
+    checkpoint: '5b.4',
+    file: 'indexes.ts',
+    clause: 'highest',
+    edit: [
+      'if (accepted &&',
+      'if (accepted && index >= follower.nextIndex) follower.nextIndex = index + 1; else if (accepted &&',
+    ],
+  },
+  {
+    checkpoint: '5b.5',
+    position: '7d.3',
+    file: 'follower.ts',
+    clause: 'matches',
+    edit: ['{ ...entry }', '{ term: entry.term, request: entry.request }'],
+  },
+  {
+    checkpoint: '5b.7',
+    position: '7a.3',
+    file: 'election.ts',
+    clause: 'recentLog',
+    edit: [
+      '=== request.from && !isBehind(request, logEnd(node))',
+      '=== request.from && !isBehind(request, { ...logEnd(node), lastIndex: node.state.termAt(request.lastIndex + 1) ? Infinity : 0 })',
+    ],
+  },
+  {
+    checkpoint: '7c.4',
+    file: 'election.ts',
+    clause: 'asksFirst',
+    edit: ['type: "preVoteRequest"', 'lastTerm: node.state.termAt(1), type: "preVoteRequest"'],
+  },
+  {
+    checkpoint: '7b.1',
+    file: 'snapshot-receiver.ts',
+    clause: 'installs',
+    edit: [
+      'log.install({ ...snapshot, commands });',
+      'if (!this.isDone) log.install({ ...snapshot, commands }); this.isDone = true;',
+    ],
+  },
+  {
+    checkpoint: '7b.2',
+    file: 'snapshot-receiver.ts',
+    clause: 'needless',
+    edit: ['index > log.commitIndex', '(index > log.commitIndex || snapshot.commands.length < total)'],
+  },
+  {
+    checkpoint: '7d.7',
+    file: 'member-rules.ts',
+    clause: 'seesThrough',
+    edit: [
+      '!committed.removed.includes(id)',
+      '(!committed.removed.includes(id) || latest.removed.length > committed.removed.length)',
+    ],
   },
 ]
