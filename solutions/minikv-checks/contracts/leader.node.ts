@@ -22,6 +22,8 @@ import { betweenInstances, checkTwoInstances } from '#minikv-checks/contracts/sh
 import { countOf } from '#minikv-checks/contracts/wording'
 import { hasReached } from '#minikv-checks/step-order'
 
+type Reply = readonly [accepted: boolean, index: number]
+
 const LAST_INDEX = 3
 /** Where the leader's log ends, and the indexes that replies name. In the second, they differ in their number of digits. */
 const REPLY_RANGES = [
@@ -55,7 +57,7 @@ function reply(probe: Probe, rules: typeof IndexRules, follower: Indexes, accept
 }
 
 /** Returns where the leader's log ends, and up to three replies. Only the states that a rule reaches by itself are fair. */
-function replyRuns(outcomes: readonly boolean[]): [last: number, replies: [accepted: boolean, index: number][]][] {
+function replyRuns(outcomes: readonly boolean[]): (readonly [last: number, replies: Reply[]])[] {
   return REPLY_RANGES.flatMap(({ last, named }) => product([last], sequences(product(outcomes, named), 1, 3)))
 }
 
