@@ -29,7 +29,10 @@ export function startAccess(directoryUrl: string): object {
   createServer(async (request, response) => {
     const card = (request.url?.split('/')[2] ?? '').toUpperCase()
     const reply = request.method === 'PUT' ? setStatus(card, await text(request)) : getStatus(card)
-    response.end(await reply)
+    reply.then(
+      (body) => response.end(body),
+      () => response.writeHead(503).end(),
+    )
   }).listen(80)
 
   return { cache }

@@ -14,7 +14,10 @@ export function startAccess(directoryUrl: string): object {
   async function getStatus(card: string): Promise<string> {
     const lookup = cache.get(card) ?? call(card)
     cache.set(card, lookup)
-    return lookup
+    return lookup.catch((error) => {
+      if (cache.get(card) === lookup) cache.delete(card)
+      throw error
+    })
   }
 
   async function setStatus(card: string, body: string): Promise<string> {
@@ -26,7 +29,10 @@ export function startAccess(directoryUrl: string): object {
   createServer(async (request, response) => {
     const card = (request.url?.split('/')[2] ?? '').toUpperCase()
     const reply = request.method === 'PUT' ? setStatus(card, await text(request)) : getStatus(card)
-    response.end(await reply)
+    reply.then(
+      (body) => response.end(body),
+      () => response.writeHead(503).end(),
+    )
   }).listen(80)
 
   return { cache }
