@@ -34,6 +34,17 @@ test('a parcel is moved, with its old label or a new one', async () => {
   }
 })
 
+test('a parcel is moved twice', async () => {
+  for (const scan of [1, 2, 3]) {
+    await run('moved-twice', async (wall) => {
+      const codes = [await wall.drop(ADA, 14), await wall.drop(ADA, 8), await wall.drop(ADA, 23)]
+      wall.circumstances = `The courier had scanned it at doors 14, 8 and 23, and Ada first typed the code of scan ${scan}.`
+      await wall.pickUp(ADA, codes[scan - 1] ?? '', 23)
+      for (const code of codes) await wall.tryAgain(ADA, code)
+    })
+  }
+})
+
 test('senders write what they like on their labels', async () => {
   for (const note of ['order:4029183746550192837, fragile', 'copy of {"id":1893456120774377473} \\']) {
     await run('notes', (wall) =>

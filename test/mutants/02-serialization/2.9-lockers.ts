@@ -80,4 +80,13 @@ export const mutants: readonly Mutant[] = [
     replace: `new Redis(redisUrl, { keyPrefix: 'v2:' })`,
     caughtBy: 'before your fix',
   },
+  {
+    name: 'keeps only the two latest codes of a parcel',
+    file,
+    find: 'return [201, { to, code: await createCode(key) }]',
+    replace: `const code = await createCode(key)
+    if ((await redis.rpush('codes:' + key, code)) > 2) await redis.del('code:' + (await redis.lpop('codes:' + key)))
+    return [201, { to, code }]`,
+    caughtBy: 'moved twice',
+  },
 ]
