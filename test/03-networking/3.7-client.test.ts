@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { Random } from '#message-passing/random'
 import { DECLINED_CARD } from '#networking/bank/ledger'
 import { BankClient, OutcomeUnknown } from '#networking/bank-client.node'
+import { importAfresh } from '../harness/fresh-module.ts'
 import { APPROVED, BANK, expectRejection, expectResult, inShop, PAYMENT, settle } from './fixtures/bank-scenario.ts'
 import { drip, lostResponse, normal, reply, silence } from './fixtures/faulty-bank.ts'
 
@@ -14,6 +15,9 @@ const SIMILAR_ORDERS = [
   ...['李-1', '王-1', 'a\r\nb', 'a', 'a ', 'A', 'Ł', '🎭', '🎬', '\u00e9', 'e\u0301'],
   ...['a b', 'a%20b', 'a+b', 'a_b', '€', '%E2%82%AC', '\\u20ac', '\x01#', '\x12\x03'],
 ]
+
+// Another shop is another process, so it has its own copy of the module's variables.
+const otherShop = await importAfresh(() => import('#networking/bank-client.node'))
 
 describe('a client', () => {
   test('uses another idempotency key for each order and each operation', () =>
@@ -98,10 +102,10 @@ describe('a client', () => {
       await expectResult(client.authorize(PAYMENT), APPROVED, HEALTHY)
       await expectResult(client.capture(order), APPROVED, HEALTHY)
       await sleep(61_000)
-      await expectResult(new BankClient(BANK).capture(order), APPROVED, HEALTHY)
+      await expectResult(new otherShop.BankClient(BANK).capture(order), APPROVED, HEALTHY)
       expect(
         bank.chargesFor(order),
-        'a repeated call must send the same key, so derive it from the order; the charges on the card',
+        'a call that another process repeats must send the same key, so derive it only from the path and the order; the charges on the card',
       ).toBe(1)
     }))
 

@@ -10,9 +10,13 @@ export async function importAfresh<Module>(load: () => Promise<Module>): Promise
   const current = await load()
   if (worker === undefined) return current
   const { evaluatedModules } = worker
-  for (const node of evaluatedModules.idToModuleMap.values())
-    if (node.exports === current) evaluatedModules.invalidateModule(node)
+  const node = evaluatedModules.idToModuleMap.values().find(({ exports }) => exports === current)
+  if (node === undefined) throw new Error('Vitest has no record of the module')
+  const { exports, promise } = node
+  evaluatedModules.invalidateModule(node)
   const fresh = await load()
+  // Test files share their modules, and `instanceof` would fail between the classes of two copies.
+  Object.assign(node, { exports, promise })
   if (fresh === current) throw new Error('Vitest did not evaluate the module again')
   return fresh
 }

@@ -7,4 +7,5 @@ test('a restarted voicemail worker gets another copy of its module, so a counter
   const after = await importAfresh(load)
   expect(after.runWorker).not.toBe(before.runWorker)
   expect(String(after.runWorker)).toBe(String(before.runWorker))
+  expect((await load()).runWorker, 'a later import gets the original').toBe(before.runWorker)
 })

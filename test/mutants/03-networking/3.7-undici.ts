@@ -146,4 +146,11 @@ export const mutants: readonly Mutant[] = [
       'for (this.attempt = 1; ; this.attempt++) {\n      try {\n        return await withDeadline(attemptMs, (signal) => post(this.#pool, request, signal))\n      } catch (error) {\n        if (this.attempt >=',
     caughtBy: 'two calls at once their own attempts',
   },
+  {
+    name: 'adds the process’s random ID to the bank’s idempotency key',
+    file,
+    find: 'encodeURIComponent(payload.order)',
+    replace: '(BankClient.id ??= crypto.randomUUID()) + encodeURIComponent(payload.order)',
+    caughtBy: 'another shop repeats the call',
+  },
 ]
