@@ -28,7 +28,8 @@ describe('connecting', () => {
         'https://my-tickets.example',
         'https://evil.tickets.example',
       ]
-      for (const origin of ['https://evil.example', ...lookalikes, 'http://shop', 'null', '']) {
+      const local = ['http://localhost', 'http://localhost:3000', 'https://localhost:3000', 'http://127.0.0.1:3000']
+      for (const origin of ['https://evil.example', ...lookalikes, ...local, 'http://shop', 'null', '']) {
         const { error = 'no refusal' } = await view('ben', { headers: { origin } })
         expect(
           error,

@@ -2,7 +2,16 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { test } from 'vitest'
 import * as servers from '#networking/taxis.node'
 import { expectToPass } from '../harness/incident.ts'
-import { atFirm, isClose, loseMessage, ONE_WAY_MS, REUSES, type TaxiFirm, theIncident } from './fixtures/taxi-firm.ts'
+import {
+  atFirm,
+  isClose,
+  loseEveryMessage,
+  loseMessage,
+  ONE_WAY_MS,
+  REUSES,
+  type TaxiFirm,
+  theIncident,
+} from './fixtures/taxi-firm.ts'
 
 /** The longest pause that the checks sit through. If dispatch announces a longer timeout, they skip to its end. */
 const QUIET_MS_MAX = 3_900_000
@@ -98,6 +107,7 @@ test('the network fails during a booking', async () => {
   ] as const) {
     await run('network-fails', (firm) => loseMessage(firm, sender, ending))
   }
+  await run('network-keeps-failing', loseEveryMessage)
 })
 
 test('dispatch hangs for a while', () =>

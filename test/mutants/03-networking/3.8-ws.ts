@@ -124,4 +124,11 @@ export const mutants: readonly Mutant[] = [
     replace: '{ for (const each of this.#server.clients) this.#awaitingPong.delete(each) })',
     caughtBy: 'dropped',
   },
+  {
+    name: 'accepts a viewer from any page on localhost',
+    file,
+    find: 'origins.includes(origin)',
+    replace: "origins.includes(origin) && URL.parse(origin)?.hostname !== 'localhost'",
+    caughtBy: 'another site is refused',
+  },
 ]

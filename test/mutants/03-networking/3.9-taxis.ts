@@ -121,4 +121,14 @@ export const mutants: readonly Mutant[] = [
     replace: `car: (limits[from] ??= sendCar(from))`,
     caughtBy: 'a train arrives',
   },
+  {
+    name: 'retries a booking with an idempotency key, but without a limit',
+    file,
+    find: BOTH_TIMEOUTS,
+    replace: BOTH_TIMEOUTS.replace(ON_ERROR, retryIf('!signal.aborted'))
+      .replace('await text(incoming)', 'JSON.stringify({ ...(await json(incoming)), key: crypto.randomUUID() })')
+      .replace('const { from }', 'const { from, key }')
+      .replace('car: sendCar(from)', 'car: (limits[key] ??= sendCar(from))'),
+    caughtBy: 'the network fails',
+  },
 ]
