@@ -21,6 +21,12 @@ const run = (name: string, script: Parameters<typeof atSwitchboard>[2]) =>
 const named = (voicemails: readonly Omit<Voicemail, 'to'>[]): Voicemail[] =>
   voicemails.map((each, at) => ({ ...each, to: NAMES[at] ?? '' }))
 
+const runNight = (name: string, night: readonly Omit<Voicemail, 'to'>[]) =>
+  run(name, (switchboard, network) => {
+    network.latencyMs = () => 2 // two recordings that take equally long arrive together
+    return switchboard.leave(named(night))
+  })
+
 /** Restarts the worker once in each run: after its first request that may change something, then after its second, and so on. */
 async function restartAtEachStep(...voicemails: Voicemail[]): Promise<void> {
   const canBeSent = voicemails.some(({ defect }) => defect === undefined)
@@ -59,12 +65,7 @@ test('other nights, with other voicemails in other orders', async () => {
     [{ ...slow, defect }, quick, quick, quick],
     [{ ...quick, defect }, { ...slow, defect }, slow, quick, { downloadMs: 300, defect }],
   ]
-  for (const night of nights) {
-    await run('other-night', (switchboard, network) => {
-      network.latencyMs = () => 2 // two recordings that take equally long arrive together
-      return switchboard.leave(named(night))
-    })
-  }
+  for (const night of nights) await runNight('other-night', night)
 })
 
 test('a voicemail still gets three attempts, and then goes to a person', () =>
@@ -87,10 +88,14 @@ test('a deploy still loses no voicemail', async () => {
 test('a deploy on the night of the complaint is no reason to give up', () =>
   restartAtEachStep({ to: 'Ada' }, { to: 'Ben', downloadMs: 300, defect: 'segfaults' }))
 
-test('two errors from the carrier on such a night are no reason to give up', () =>
-  run('errors-that-night', (switchboard) =>
-    switchboard.leave(named([{ downloadMs: 600, refusedTexts: 2 }, { defect: 'segfaults' }])),
-  ))
+test('two errors from the carrier on such a night are no reason to give up', async () => {
+  const nights: Omit<Voicemail, 'to'>[][] = [
+    [{ downloadMs: 600, refusedTexts: 2 }, { defect: 'segfaults' }],
+    [{ refusedTexts: 2 }, { defect: 'segfaults' }],
+    [{ defect: 'segfaults' }, { refusedTexts: 2 }],
+  ]
+  for (const night of nights) await runNight('errors-that-night', night)
+})
 
 test('the worker still keeps up on the next morning', () =>
   run('morning', async (switchboard) => {

@@ -109,4 +109,16 @@ export const mutants: readonly Mutant[] = [
     replace: 'BATCH_SIZE = 1',
     caughtBy: 'still keeps up',
   },
+  {
+    name: 'counts a voicemail’s transcriptions, even those that the worker survives',
+    file,
+    find: RECOVERY,
+    replace: `deliver = async ({ id, to }) => {
+      const recording = await callCarrier('/recordings/' + id)
+      if ((await redis.incr('transcriptions:' + id)) > ATTEMPTS_MAX) throw new Error('too many transcriptions')
+      await callCarrier('/texts/' + to, { method: 'POST', body: setup.transcribe(recording) })
+    }
+    for (const entry of ${ACTIVE}) await handle(entry)\n`,
+    caughtBy: 'two errors from the carrier on such a night',
+  },
 ]
