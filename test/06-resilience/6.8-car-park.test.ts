@@ -6,6 +6,8 @@ import { type CarPark, inCarPark, NOTICE_MS, REPLICAS, SHARES, theIncident } fro
 
 const WAVE_MS = 5_000
 const OUTAGE_MS = { short: 40_000, long: 1_200_000 } as const
+/** In an outage of this length, a pause that keeps doubling outgrows `NOTICE_MS`. */
+const BACKOFF_MS = 120_000
 
 const run = (name: string, script: (park: CarPark) => Promise<void>) => expectToPass(inCarPark(servers, name, script))
 
@@ -24,6 +26,25 @@ async function drive(park: CarPark, forMs: number, mustOpen: { passes: boolean; 
 const ALL = { passes: true, payments: true }
 const ONLY_PASSES = { passes: true, payments: false }
 const NONE = { passes: false, payments: false }
+
+/** Sends visitors for `BACKOFF_MS`, and then until the broken host is tried again, so that the next pause has just begun. */
+async function payUntilLongPause(park: CarPark, host: string): Promise<void> {
+  const payTwice = () => Promise.all([park.pay(false), park.pay(false), sleep(WAVE_MS)])
+  while (park.sim.nowMs < BACKOFF_MS) await payTwice()
+  const requests = park.requests.get(host)
+  while (park.requests.get(host) === requests && park.sim.nowMs < 2 * BACKOFF_MS) await payTwice()
+}
+
+/** Gives the service time to notice a recovery. Payments must then work, through both replicas. */
+async function expectRecovery(park: CarPark, meanwhile: typeof ALL): Promise<void> {
+  await drive(park, NOTICE_MS, meanwhile)
+  park.situation += ' More than 20 s had passed since.'
+  park.takers.clear()
+  for (let waves = 0; waves < 4 && park.takers.size < REPLICAS.length; waves++)
+    await Promise.all([park.pay(), park.pay(), park.pay(), park.pay()])
+  const unused = REPLICAS.find((replica) => !park.takers.has(replica))
+  if (unused !== undefined) park.violate(SHARES, `None of 16 payments went through ${unused}.`)
+}
 
 /** Breaks each replica in turn, so the first one has to be back in use when the second fails. */
 function failInTurn(what: string, meanwhile: typeof ALL, fail: (park: CarPark, replica: string) => () => void) {
@@ -71,15 +92,10 @@ test('the bank returns errors, and then recovers', () =>
     park.situation = 'The bank was returning errors.'
     await drive(park, 3 * WAVE_MS, ONLY_PASSES)
     await park.showNoPass()
+    await payUntilLongPause(park, 'bank')
     park.bank = 30
-    park.situation = 'The bank had just recovered.'
-    await drive(park, NOTICE_MS, ONLY_PASSES)
-    park.situation = 'The bank had recovered more than 20 s before.'
-    park.takers.clear()
-    for (let waves = 0; waves < 4 && park.takers.size < REPLICAS.length; waves++)
-      await Promise.all([park.pay(), park.pay(), park.pay(), park.pay()])
-    const unused = REPLICAS.find((replica) => !park.takers.has(replica))
-    if (unused !== undefined) park.violate(SHARES, `None of 16 payments went through ${unused}.`)
+    park.situation = `The bank had returned errors for ${Math.round(park.sim.nowMs / 1_000)} s, and then recovered.`
+    await expectRecovery(park, ONLY_PASSES)
   }))
 
 test('the bank is silent for a long time', async () => {
@@ -105,4 +121,14 @@ test('a replica hangs', () =>
   failInTurn('stopped responding', NONE, ({ sim }, replica) => {
     sim.pause(replica)
     return () => sim.resume(replica)
+  }))
+
+test('a replica recovers after two minutes', () =>
+  run('replica-recovers', async (park) => {
+    park.sim.pause('east')
+    park.situation = 'The replica east was not responding.'
+    await payUntilLongPause(park, 'east')
+    park.sim.resume('east')
+    park.situation = `The replica east had hung for ${Math.round(park.sim.nowMs / 1_000)} s, and then recovered.`
+    await expectRecovery(park, NONE)
   }))

@@ -76,4 +76,24 @@ export const mutants: readonly Mutant[] = [
     replace: 'choices[0]',
     caughtBy: 'and then recovers',
   },
+  {
+    name: 'lets the pause after the bank’s errors grow to a minute',
+    file,
+    find: 'const [status] = await call(method, bankUrl + path, BANK_TIMEOUT_MS)',
+    replace: `const { errors = 0, untilMs = 0 } = callBank
+    const isPaused = errors >= 5 && performance.now() < untilMs
+    const [status] = isPaused ? [503] : await call(method, bankUrl + path, BANK_TIMEOUT_MS)
+    if (!isPaused) {
+      callBank.errors = status === 200 ? 0 : errors + 1
+      callBank.untilMs = performance.now() + Math.min(2 ** errors * 10, 60_000)
+    }`,
+    caughtBy: 'and then recovers',
+  },
+  {
+    name: 'lets the pause between a broken replica’s polls grow to a minute',
+    file,
+    find: 'await sleep(POLL_INTERVAL_MS)',
+    replace: 'await sleep(Math.min(POLL_INTERVAL_MS * 2 ** Math.max(0, misses - 6), 60_000))',
+    caughtBy: 'a replica recovers',
+  },
 ]
