@@ -11,7 +11,7 @@ import { CHECKPOINTS, STEPS, type Step } from '../minikv/steps.ts'
 import { nearestNames } from '../terminal/nearest.ts'
 import { type Chapter, type Exercise, findChapter } from './exercises.ts'
 
-/** What a name selects. minikv without a `step` is the reader's current checkpoint. */
+/** What a name selects. minikv without a `step` is the reader's current checkpoint. Its `file` is relative to its folder. */
 export type Work =
   | {
       readonly kind: 'exercises'
@@ -19,7 +19,7 @@ export type Work =
       readonly chapter?: Chapter
       readonly part?: string
     }
-  | { readonly kind: 'minikv'; readonly step?: Step }
+  | { readonly kind: 'minikv'; readonly step?: Step; readonly file?: string | undefined }
 
 const ADVICE = 'name a chapter (3), an exercise (3.1), a part (3.1a), a step (3a) or a checkpoint (3a.1)'
 
@@ -69,7 +69,7 @@ function wholeChapter(chapter: Chapter): Work {
 /** Resolves one of the reader's files, a file of checks, or a chapter's folder. */
 function workAt(book: readonly Chapter[], typed: string): Work {
   const path = `/${typed.replaceAll('\\', '/').replace(/\/$/, '')}`
-  if (`${path}/`.includes(`/${MINE}/`)) return { kind: 'minikv' }
+  if (`${path}/`.includes(`/${MINE}/`)) return { kind: 'minikv', file: path.split(`/${MINE}/`)[1] }
   const chapter = book.find(({ folder }) => path.endsWith(`/${folder}`))
   if (chapter !== undefined) return wholeChapter(chapter)
   const isOwner = ({ modules, checks }: Exercise) =>

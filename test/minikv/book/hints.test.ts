@@ -90,6 +90,29 @@ describe('a reader who writes the core', () => {
     expect(titles(hint(root)), 'a check by name').toEqual(bothOf('5a.5, election.ts'))
   })
 
+  test('gets the latest task of an earlier file that cannot be loaded', async () => {
+    const root = withPages(await readerAt('2a.1'))
+    edit(root, 'channel.ts', (text) => `${text}let = = 1\n`)
+    const failure = { text: 'wrong', isLoadError: true, place: { file: 'channel.ts', line: 1 } }
+    const { checks, ...report } = failureOf('2a.1')
+    record(root, { ...report, checks: checks.map((check) => ({ ...check, failure })) }, fingerprintOfMine(root))
+    expect(hint(root)).toMatch(/^Hint 1 for task 1b\.2, channel\.ts: [\s\S]*compare\n.*solve channel\.ts$/)
+  })
+
+  test('gets the open task of their checkpoint by its ID, and all tasks by any other ID', async () => {
+    const root = withPages(await readerAt('5b.4'))
+    solve(root, 'follower.ts')
+    expect(titles(hintAt(root, '5b.4'))).toEqual(bothOf('5b.4, indexes.ts'))
+    expect(titles(hintAt(root, '5b.3'))).toHaveLength(6)
+    expect(titles(hintAt(root, '5b'))).toHaveLength(4)
+    change(root, 'election.ts')
+    blame(root, '5b.4', '5a.6', 'election.ts')
+    expect(titles(hintAt(root, '5b.4')), 'while an earlier task is blamed').toEqual([
+      ...bothOf('5b.4, follower.ts'),
+      ...bothOf('5b.4, indexes.ts'),
+    ])
+  })
+
   test('keeps a failing task while they edit another file, and gets all tasks if none is known to fail', async () => {
     const root = withPages(await readerAt('5b.4'))
     for (const file of ['follower.ts', 'indexes.ts']) change(root, file)

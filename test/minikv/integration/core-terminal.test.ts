@@ -7,6 +7,7 @@ import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { check } from '../../../chapters/commands/minikv/checking/check.ts'
 import { watch } from '../../../chapters/commands/minikv/checking/watch.ts'
 import { runNext } from '../../../chapters/commands/minikv/core/command.ts'
+import { solve } from '../../../chapters/commands/minikv/core/solve.ts'
 import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
 import { MINE, OURS, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { lastPassingStep } from '../../../chapters/commands/minikv/progress/advance.ts'
@@ -130,6 +131,35 @@ test('s names the file that the failure blames, and replaces only that one', asy
   await press('s', /^Press s again to back up your channel\.ts, and replace it with ours\.\n$/)
   await press('s', /channel\.ts now has our code/)
   expect(readFolder(root)['write-ahead.ts']).toBe(passing)
+})
+
+test('h and s follow a diagnosis while its run continues, and an earlier question is asked again', async () => {
+  const root = withPages(await readerAt('5b.3'))
+  solve(root)
+  edit(root, 'follower.ts', (text) => `${text}export const mine = 1\n`)
+  edit(root, 'commit.ts', (text) => text.replace(/\.toSorted\(.*?=> [^)]*\)/, '.toSorted().reverse()'))
+  const { stdin, press } = watchInTerminal(root)
+  const print = vi.mocked(console.log).getMockImplementation()
+  vi.mocked(console.log).mockImplementation((line: string) => {
+    print?.(line)
+    // Each key arrives before the run can continue.
+    if (/^Code: .*commit\.ts/m.test(line)) for (const key of 'sh') queueMicrotask(() => stdin.emit('data', key))
+  })
+  await press('s', /Hint 1 .*rerun: /s)
+  expect(output.match(/^Press s again.*?\.ts\b.|^Hint 1 [^:]*|^rerun/gm)?.slice(0, 4)).toEqual([
+    'Press s again to back up your follower.ts ',
+    'Press s again to back up your commit.ts,',
+    'Hint 1 for task 5b.3, commit.ts',
+    'rerun',
+  ])
+})
+
+test('after a syntax error in an earlier file, next offers our code for only that file', async () => {
+  const root = await readerAt('2a.1')
+  writeFiles(join(root, MINE), otherCoreAt('2a.1'))
+  edit(root, 'channel.ts', (text) => `${text}let = = 1\n`)
+  expect(await runNext(root, undefined, signal)).toBe(1)
+  expect(output.match(/minikv solve.*/g)).toEqual(['minikv solve channel.ts'])
 })
 
 test('a save ends the question of s, and one that is asked during a run is repeated below the report', async () => {
