@@ -155,6 +155,23 @@ test('at a checkpoint with several tasks, our solution replaces only the chosen 
   await page.locator('.minikv-notice', { hasText: 'commit.ts now has' }).waitFor()
   expect(local.site.read('chapters/minikv/commit.ts')).not.toContain('TODO')
   expect(local.site.read('chapters/minikv/follower.ts')).toContain('TODO')
+  await press(page, 'Compare with ours')
+  await page.getByText('Your commit.ts is the same as ours.').waitFor()
+}, 120_000)
+
+test('our solution is also offered for an earlier file that has a syntax error', async () => {
+  await startAt('5b.3')
+  const { page } = await open('/05-raft/minikv-replication.html')
+  await verdict(page, /5b.3 waits/)
+  const ours = local.site.read(ELECTION)
+  local.site.write(ELECTION, `${ours}let = = 1\n`)
+  await verdict(page, /Waiting for valid syntax/)
+  await press(page, 'Use our solution')
+  const offered = await page.getByRole('button', { name: /^Use our \S+\.ts$/ }).allInnerTexts()
+  expect(offered).toEqual(['election', 'follower', 'indexes', 'commit'].map((name) => `Use our ${name}.ts`))
+  await press(page, 'Use our election.ts')
+  await page.locator('.minikv-notice', { hasText: 'election.ts now has' }).waitFor()
+  expect(local.site.read(ELECTION)).toBe(ours)
 }, 120_000)
 
 test('our solution is offered for the file that the report guesses, and not for one that has our code', {

@@ -125,6 +125,17 @@ describe('a comparison', () => {
     expect(text).toContain(`@@ your line ${lines.length - 1}\n  ${lines.at(-2)}\n`)
   })
 
+  test('leaves out a file whose lines are only wrapped, unless a comment or an import type differs too', () => {
+    const ours = programAfter(book, '5b.3')
+    const wrapped = ours.get('commit.ts')?.replace('(log: LeaderLog, ', '(\n  log: LeaderLog,\n  ') ?? ''
+    const compareWith = (commit: string) =>
+      compareWithOurs(copyWith({ ...Object.fromEntries(ours), 'commit.ts': commit }), findStep('5b.3'))
+    expect(wrapped).not.toBe(ours.get('commit.ts'))
+    expect(compareWith(wrapped)).toContain('Your program is the same.')
+    expect(compareWith(`${wrapped}// mine\n`)).toContain('- // mine')
+    expect(compareWith(wrapped.replace('import type', 'import'))).toContain('+ import type')
+  })
+
   test('shows a control character in the reader’s code as text', () => {
     const main = `${programAfter(book, '1b').get('main.ts')}clear('\u001b[2J')\n`
     expect(compareWithOurs(copyWith({ 'main.ts': main }), findStep('1b'))).toContain("clear('\\x1b[2J')")

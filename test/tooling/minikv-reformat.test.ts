@@ -30,6 +30,7 @@ test.each([
   ['the indentation in a template', 'a(`\n    b\n`)', 'a(`\n  b\n`)'],
   ['a quote in a comment', '// "a"', "// 'a'"],
   ['a semicolon in a comment', '/* a;\n*/', '/* a\n*/'],
+  ['a string that is not closed', "a('b;", "a('b'"],
   ['a bracket', '(a + b) * c', 'a + b * c'],
   ['a comma between two items', '[\na\n-b\n]', '[\na,\n-b\n]'],
 ])('a comparison shows %s', (_, mine, ours) => {
@@ -38,6 +39,17 @@ test.each([
 
 test("a line of ours gets the reader's indentation", () => {
   expect(inFormatOf('if (a) {\n\tb();\n}\n', 'if (a) {\n  b()\n  c()\n}\n')).toBe('if (a) {\n\tb();\n\tc()\n}\n')
+})
+
+test.each([
+  ['a run of spaces', `a =${' '.repeat(200_000)}1`],
+  ['a run of spaces in a comment', `// a${' '.repeat(200_000)}b`],
+  ['an unclosed string', `a = "${'\\"'.repeat(100_000)}`],
+  ['an unclosed template', `a = \`${'\\`'.repeat(100_000)}`],
+])('%s takes linear time', (_, line) => {
+  const before = process.threadCpuUsage()
+  expect(inFormatOf(`${line}\n`, 'a()\n')).toBe('a()\n')
+  expect(process.threadCpuUsage(before).user / 1_000, 'milliseconds of CPU time').toBeLessThan(1_000)
 })
 
 test('a file may lack its last line break', () => {
