@@ -1,6 +1,7 @@
-import { existsSync, lstatSync, renameSync, rmSync, symlinkSync, utimesSync } from 'node:fs'
+import fs, { existsSync, lstatSync, mkdirSync, renameSync, rmSync, symlinkSync, utimesSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { findExercise, readBook } from '../../chapters/commands/contents/exercises.ts'
 import { isPristine, makeStub, readStub } from '../../chapters/commands/reader-files/stub.ts'
 import { resetExercise } from '../../chapters/commands/reset.ts'
@@ -129,6 +130,50 @@ describe('npm run reset', () => {
     expect(resetExercise(clone.root, exercise)).toEqual([
       `${channel.mine} is unedited: nothing to reset; its latest backup is ${first}`,
     ])
+  })
+
+  test('backs up a stub with a note in any line of its notice, but not an earlier version of the stub', () => {
+    using clone = new TemporaryClone({ without: ['docs', 'test'] })
+    clone.write(channel.mine, stubOf('/** @exercise 1.1a Do. */\nfunction f(): void {}\n'))
+    expect(resetExercise(clone.root, exercise)).toEqual([`${channel.mine} was reset`])
+    const lines = readStub(clone.root, exercise, channel).split('\n')
+    for (const at of [0, 1, 2]) {
+      const text = lines.with(at, `${lines[at]} My note.`).join('\n')
+      clone.write(channel.mine, text)
+      const [line = ''] = resetExercise(clone.root, exercise)
+      const [, backup = channel.mine] = line.split('your version is kept as ')
+      expect(clone.read(backup), `line ${at + 1}`).toBe(text)
+    }
+  })
+
+  test("names the first file's backup if the second file can't be reset", () => {
+    using clone = new TemporaryClone({ without: ['docs', 'test'] })
+    const lesson = findExercise(readBook(root), '6.2')
+    const [first = '', second = ''] = lesson.modules.map(({ mine }) => mine)
+    clone.write(first, '// mine')
+    rmSync(join(clone.root, second))
+    mkdirSync(join(clone.root, second))
+    expect(() => resetExercise(clone.root, lesson)).toThrow(
+      `${first} was reset; your version is kept as ${first}.mine-backup\nEISDIR`,
+    )
+  })
+
+  test('changes nothing if another reset has taken the name of its backup in the meantime', () => {
+    using clone = new TemporaryClone({ without: ['docs', 'test'] })
+    const backup = `${channel.mine}.mine-backup`
+    clone.write(channel.mine, '// mine')
+    const { copyFileSync } = fs
+    const copy = vi.spyOn(fs, 'copyFileSync').mockImplementation((...args) => {
+      clone.write(backup, '// from the other reset')
+      copyFileSync(...args)
+    })
+    syncBuiltinESMExports()
+    onTestFinished(() => {
+      copy.mockRestore()
+      syncBuiltinESMExports()
+    })
+    expect(() => resetExercise(clone.root, exercise)).toThrow("can't be reset, and was not changed: EEXIST")
+    expect([clone.read(channel.mine), clone.read(backup)]).toEqual(['// mine', '// from the other reset'])
   })
 
   test('keeps a symlink, and resets its target', () => {

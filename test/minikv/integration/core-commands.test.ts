@@ -196,9 +196,11 @@ test("solve and restore replace only the named file, and back up each of the rea
   const attempt = edit(root, 'record.ts', (bytes) => `${bytes}// caf\xe9\n`)
   for (const name of ['record.ts', `${MINE}/record.ts`]) solve(root, name)
   expect(() => solve(root, 'log.ts')).toThrow(/"log\.ts" is not one of your files.*\n.*channel\.ts/)
-  restore(root, 'record.ts')
-  const ours = programAfter(root, '2b').get('record.ts')
-  expect(readFolder(root)).toEqual({ ...atStart, 'record.ts.mine-backup': attempt, 'record.ts.mine-backup-2': ours })
+  expect(restore(root, 'record.ts').slice(1)).toEqual([`Its latest backup is ${MINE}/record.ts.mine-backup`])
+  expect(readFolder(root)).toEqual({ ...atStart, 'record.ts.mine-backup': attempt })
+  const annotated = edit(root, 'record.ts', () => `${programAfter(root, '2b').get('record.ts')}// a note\n`)
+  expect(restore(root, 'record.ts').slice(1)).toEqual([`Your version is saved as ${MINE}/record.ts.mine-backup-2`])
+  expect(readFolder(root)['record.ts.mine-backup-2']).toBe(annotated)
 })
 
 test('start backs up the position and removes it, even a damaged one', async () => {

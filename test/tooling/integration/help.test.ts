@@ -61,7 +61,7 @@ describe('npm run hint', () => {
     touch('chapters/challenges/kafka.ts')
     storeOutcome(root, 'kafka', { state: 'failed', passed: 0, failed: 1 }, expect.unreachable)
     expect(hint()).toMatch(/^Hint 1 for challenge kafka: /)
-    expect(describeHint(root, 'npm run minikv hint', [], 'minikv')).toMatch(/task 5b\.8.*npm run minikv hint 2$/s)
+    expect(describeHint(root, 'npm run minikv hint', [], 'minikv')).toMatch(/task 5b\.8.*npm run minikv hint 5b\.8 2$/s)
   })
 
   test('gives a reader who writes everything the folds of the checkpoint that they are at', () => {
@@ -93,6 +93,39 @@ describe('npm run hint', () => {
     ['6.99', 'there is no exercise 6.99'],
   ] as const)('%s is refused', ([words, message]) => {
     expect(() => hint(...words.split(' '))).toThrow(message)
+  })
+})
+
+describe("the command for a task's hint", () => {
+  const print = (words: string) => hint(...words.split(' ')).replace(/\s+/g, ' ')
+
+  test.for([
+    ['chapters/minikv/indexes.ts', '5b.4, indexes.ts', 'chapters/minikv/indexes.ts 2'],
+    ['.\\chapters\\minikv\\indexes.ts', '5b.4, indexes.ts', 'chapters/minikv/indexes.ts 2'],
+    ['chapters/minikv/commit.ts', '5b.3, commit.ts', '5b.3 6'],
+    ['chapters/minikv/election.ts', '5a.7, election.ts', '5a.7 2'],
+    ['chapters/minikv/raft.ts', '5b.4, follower.ts', 'chapters/minikv/follower.ts 2'],
+    ['chapters/minikv/old/indexes.ts', '5b.4, follower.ts', 'chapters/minikv/follower.ts 2'],
+    ['5b.3', '5b.3, follower.ts', '5b.3 2'],
+  ] as const)('at 5b.4, %s gets task %s, and continues with %s', async ([name, task, words]) => {
+    await beginTask('5b.4')
+    expect(print(name)).toContain(`Hint 1 for task ${task}: `)
+    expect(print(name).split('For the next hint, run npm run hint ')[1]).toBe(words)
+    expect(print(words)).toContain(`Hint 2 for task ${task}: `)
+  })
+
+  test('still leads to the same task after an edit has made another one the first that is unwritten', async () => {
+    await beginTask('5b.4')
+    const [first, words = ''] = print('minikv').split('For the next hint, run npm run hint ')
+    expect(first).toMatch(/^Hint 1 for task 5b\.4, follower\.ts: /)
+    touch(`${MINE}/follower.ts`)
+    expect(print(words)).toMatch(/^Hint 2 for task 5b\.4, follower\.ts: .*solve follower\.ts$/)
+  })
+
+  test("names the checkpoint for a fold that follows its task's hints, and for the last hint", async () => {
+    await beginTask('5b.8')
+    expect(print('minikv 2')).toMatch(/run npm run hint 5b\.8 3$/)
+    expect(() => print('minikv 4')).toThrow('for the last one, run npm run hint 5b.8 3')
   })
 })
 
@@ -198,7 +231,7 @@ describe("a lesson's watcher", () => {
     const backup = join(root, `${BREAKER}.mine-backup`)
     symlinkSync(join(root, 'missing/folder'), backup)
     onTestFinished(() => rmSync(backup))
-    expect(await press('y', /ENOENT/)).toMatch(/^\S+ can't be reset, and was not changed:\s/)
+    expect(await press('y', /EEXIST/)).toMatch(/^\S+ was reset; .*^\S+ can't be reset, and was not changed:\s/ms)
     expect(clone.read(BREAKER)).toBe(mine)
     await after(() => plant('>'), /q quit/)
   })
