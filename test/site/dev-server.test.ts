@@ -12,7 +12,7 @@ import { starterOf } from '../../chapters/commands/reader-files/starters.ts'
 import { resetChallenge } from '../../chapters/commands/reset.ts'
 import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
-import { expectLevelsToFollowImport } from './challenge-imports.ts'
+import { expectLevelsToFollowImport, expectPassToFollowFile } from './challenge-changes.ts'
 import { design, openChallenge, paste, problemIs, solutionWith, summaryIs } from './challenge-page.ts'
 import { openExample, replaceCode, resultOf, run, visit } from './example-reader.ts'
 import { inBrowser } from './in-browser.ts'
@@ -179,6 +179,10 @@ test('the levels follow saves from the page and from another editor, until the c
   await summaryIs(page, 'Not started')
   expect(readProgress(site.root)).toEqual({})
 })
+
+test('the list and the header count the pass of a challenge only while its file is unchanged', async () => {
+  await expectPassToFollowFile((await local.open()).page, local.site)
+}, 120_000)
 
 test('the panel waits for the first save, goes from failing to passing, and keeps the result across a reload', async () => {
   const { page } = await local.open()

@@ -2,11 +2,11 @@
 
 import { withLineFeeds } from '../files/text-file.ts'
 import { isPristine } from '../reader-files/fingerprint.ts'
-import { starterOf } from '../reader-files/starters.ts'
+import { readStarters, starterOf } from '../reader-files/starters.ts'
 import type { Texts } from '../reader-files/version-folder.ts'
 import { type LevelVerdict, withVerdicts } from './level-progress.ts'
 import { forgetProgress, readProgress, storeOutcome } from './progress.ts'
-import type { ExerciseProgress, Fingerprints } from './progress-record.ts'
+import { type ExerciseProgress, type Fingerprints, type Progress, withLatest } from './progress-record.ts'
 import { fingerprintsIn, readWithImports } from './work-files.ts'
 
 /** A run of some or all levels of a challenge, with all of their seeds. */
@@ -41,6 +41,13 @@ export function isChallengeStale(root: string, name: string, record: ExercisePro
   if (record?.files === undefined) return false
   const present = fingerprintsOfChallenge(root, starterOf(name).mine)
   return record.files !== present.files || record.helpers !== present.helpers
+}
+
+/** Returns the records without those of stale challenges. */
+export function withoutStaleChallenges(root: string, progress: Progress): Progress {
+  const names = readStarters(root).map(({ name }) => name)
+  const stale = names.filter((name) => isChallengeStale(root, name, progress[name]))
+  return withLatest(progress, {}, stale)
 }
 
 /**
