@@ -260,6 +260,10 @@ test('the load says that no majority is left if one of three nodes is down and a
   await page.goto(dashboard.site.address)
   await page.getByRole('button', { name: 'Start load' }).click()
   expect(await page.locator('#load .next').innerText()).toContain('No majority is left')
+  await page.getByRole('button', { name: 'Stop load' }).click()
+  await expect
+    .poll(() => page.locator('#load .next').innerText())
+    .toMatch(/^No majority is left, .* can't be read back/)
 })
 
 test('the button beside the load kills the leader', { tags: 'exhaustive' }, async () => {

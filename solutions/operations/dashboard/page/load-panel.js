@@ -150,13 +150,12 @@ function suggestNextStep(cluster, load, target) {
     const which = target === undefined ? 'a node' : target.leads ? `the leader, ${target.id},` : target.id
     return [`Write small keys, and read them back. Then kill ${which} and see whether any is lost.`]
   }
+  const noMajority = `No majority is left${shards === undefined ? '' : ' in at least one shard'}`
+  if (!load.isWriting && !hasMajority) return [`${noMajority}, so the confirmed writes can't be read back.`]
   if (!load.isWriting) return ['Confirmed writes are read back repeatedly through each node.']
   const partition = describePartition(cluster)
   if (partition !== undefined) return [partition]
-  if (!hasMajority) {
-    const where = shards === undefined ? '' : ' in at least one shard'
-    return [`No majority is left${where}: too few nodes can reach each other to confirm a write.`]
-  }
+  if (!hasMajority) return [`${noMajority}: too few nodes can reach each other to confirm a write.`]
   if (nodes.some(({ report }) => report === undefined)) {
     const gone = nodes.filter(({ report }) => report === undefined || report.isCut).map(({ id }) => id)
     const without = `Without ${gone.join(' and ')}, the others`
