@@ -2,6 +2,9 @@
 import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const file = 'solutions/03-networking/bank-client.node.ts'
+const CALL_START = `async #call(path: string, payload: { readonly order: string }): Promise<Decision> {
+    const { attemptMs, attemptsMax } = this.#limits
+    const request = { path, key: `
 
 export const mutants: readonly Mutant[] = [
   {
@@ -149,8 +152,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'adds the process’s random ID to the bank’s idempotency key',
     file,
-    find: 'encodeURIComponent(payload.order)',
-    replace: '(BankClient.id ??= crypto.randomUUID()) + encodeURIComponent(payload.order)',
+    find: CALL_START,
+    replace: `static id = crypto.randomUUID()\n${CALL_START}BankClient.id + `,
     caughtBy: 'another shop repeats the call',
   },
 ]
