@@ -24,6 +24,8 @@ import { promisify } from 'node:util'`
 const CHUNKS = 'socket.iterator({ destroyOnReturn: false })'
 const WRITE_ALL = 'for await (const piece of respond(chunk)) socket.write(piece)'
 const SEND = 'await promisify(socket.write).call(socket, piece)'
+const SPLICE = 'this.#idle.splice(this.#idle.indexOf(socket), 1)'
+const REMOVE = `if (this.#idle.includes(socket)) ${SPLICE}`
 
 const finished = programAfter(root, '6c')
 const other = otherCoreAt('6c')
@@ -53,6 +55,16 @@ function eachChunk(answer: string, chunks = CHUNKS): string {
       for await (const chunk of ${chunks}) { ${answer} }
       socket.end()
     } catch (error) { if (!socket.destroyed) throw error }`)
+}
+
+function rethrowingIf(condition: string): string {
+  return edited(loop('socket.write(piece)'), '!socket.destroyed', condition)
+}
+
+/** Our `Shutdown`, with an array in place of its set. */
+function withArray(onClose: string): string {
+  const text = edited(shutdown('new Set<Socket>()', '[]'), '#idle.add', '#idle.push')
+  return edited(edited(text, 'this.#idle.delete(socket)', REMOVE), 'this.#idle.delete(socket)', onClose)
 }
 
 function waitingForEach(combine: 'all' | 'allSettled'): string {
@@ -98,11 +110,11 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
       edited(loop('socket.write(piece)'), "socket.on('error', () => {})", ''),
       'survivesReset',
     ],
-    [
-      'catching only ECONNRESET',
-      edited(loop('socket.write(piece)'), '!socket.destroyed', "error.code !== 'ECONNRESET'"),
-      'survivesReset',
-    ],
+    ['catching only ECONNRESET', rethrowingIf("error.code !== 'ECONNRESET'"), 'survivesReset'],
+    ['a list of the usual codes', rethrowingIf('!/RESET|PIPE|TIMEDOUT|PREMATURE/.test(error.code)'), 'survivesReset'],
+    ['catching only system errors', rethrowingIf('!error.syscall'), 'survivesReset'],
+    ['catching every error with a code', rethrowingIf('!socket.destroyed && !error.code'), 'hidesNoBug'],
+    ['catching every error once the input has ended', rethrowingIf('socket.readable'), 'hidesNoBug'],
   ],
   '3b.4 pipeline.ts': [
     [
@@ -153,6 +165,11 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
         "if (!socket.write(piece) && !socket.destroyed) await Promise.race([once(socket, 'drain'), once(socket, 'close')])",
       ),
       'resumes',
+    ],
+    [
+      'errored in place of destroyed',
+      edited(loop(`${SEND}.catch(() => {}); if (socket.destroyed) return`), '!socket.destroyed', '!socket.errored'),
+      'endsOnClose',
     ],
     ['polling', loop('socket.write(piece); while (socket.writableNeedDrain) await sleep(1)')],
     [
@@ -226,6 +243,36 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
       ),
     ],
     ['destroy in place of hangUp', shutdown('this.#idle) hangUp(socket)', 'this.#idle) socket.destroy()'), 'refuses'],
+    [
+      'no hangUp for an idle socket that has ended',
+      shutdown('this.#idle) hangUp', 'this.#idle) if (socket.writable) hangUp'),
+      'refuses',
+    ],
+    [
+      'no hangUp for a socket that its command has ended',
+      shutdown('#isStopping) hangUp', '#isStopping) socket.writable && hangUp'),
+      'finishes',
+    ],
+    ['an array', withArray(REMOVE)],
+    ['an array that loses its last socket when a busy one closes', withArray(SPLICE), 'refuses'],
+    [
+      'a list of sockets that grows with each command',
+      edited(
+        edited(
+          other.get('shutdown.ts'),
+          'onIdle(socket: Socket) {',
+          'all = []; onIdle(socket) { this.all.push(socket);',
+        ),
+        'this.#isBusy.delete(socket);',
+        'this.#isBusy.delete(socket); this.all.splice(this.all.indexOf(socket), 1);',
+      ),
+      'forgets',
+    ],
+    [
+      'a deadline that leaves the idle sockets to hangUp',
+      edited(other.get('shutdown.ts'), '(_, socket) => socket', '(isBusy, socket) => isBusy && socket'),
+      'givesUp',
+    ],
     ['no flag', shutdown('this.#isStopping = true', ''), 'finishes'],
     ['always waiting for the deadline', shutdown('Promise.race', 'Promise.all'), 'waits'],
     ["Promise.allSettled of each socket's 'close'", waitingForEach('allSettled')],

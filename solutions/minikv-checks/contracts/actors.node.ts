@@ -10,12 +10,21 @@ import { NOTHING, type Probe, show, type Watched } from '#minikv-checks/contract
 import { countOf, listOf, spanOf } from '#minikv-checks/contracts/wording'
 
 const RESTART_DELAY_MS = 100
+/** A pause may grow to about a second while one batch after another fails. */
+const PAUSE_MS_MAX = { first: 5 * RESTART_DELAY_MS, repeated: 1_500 } as const
 const BATCHES = [1, 2, 3]
+/** More than a round limit on restarts, such as five or ten. */
+const MANY_BATCHES = range(1, 12)
 const LARGE_CAPACITY = 1_024
 
 const OVERSLEEPS: Mistake = {
   fault: 'A receive kept waiting, although a message had been sent.',
   reason: "The store's owner would sleep with a command in its mailbox, and that client would get no reply.",
+}
+
+const QUITS: Mistake = {
+  fault: 'The supervisor gave up after a failed batch.',
+  reason: 'A rejection ends the process, so all messages in the mailbox are lost, although a new actor could start.',
 }
 
 const channels = contractsOf<typeof Channels>('channel.ts')
@@ -27,13 +36,21 @@ function describeMissingBatch({ state, value }: Watched<unknown>, subject: strin
   return state === 'resolved' && value === undefined ? `its result was ${NOTHING}` : undefined
 }
 
-function checkPause(pauses: Demand, pausedMs: number): void {
-  const isAboutRight = pausedMs >= RESTART_DELAY_MS / 2 && pausedMs <= 5 * RESTART_DELAY_MS
+function checkPause(pauses: Demand, pausedMs: number, failuresInARow: number): void {
+  const pauseMsMax = failuresInARow > 1 ? PAUSE_MS_MAX.repeated : PAUSE_MS_MAX.first
+  const isAboutRight = pausedMs >= RESTART_DELAY_MS / 2 && pausedMs <= pauseMsMax
   pauses(
     isAboutRight,
     `await a pause of about ${RESTART_DELAY_MS} ms before every restart`,
     `the pause was ${Math.round(pausedMs)} ms`,
   )
+}
+
+/** The actors fail at the batches `failing`, and at the event `fatal`. */
+interface Plan {
+  readonly batches: readonly number[]
+  readonly failing: readonly number[]
+  readonly fatal: string
 }
 
 interface FakeActors {
@@ -43,12 +60,13 @@ interface FakeActors {
   readonly handled: readonly number[]
 }
 
-/** Returns a mailbox, and actors that check each call. They fail at the batches `failing`, and at the event `fatal`. */
-function fakeActors(probe: Probe, demands: Demands<'4a.1'>, failing: readonly number[], fatal: string): FakeActors {
+/** Returns a mailbox, and actors that check each call. */
+function fakeActors(probe: Probe, demands: Demands<'4a.1'>, { batches, failing, fatal }: Plan): FakeActors {
   const { feeds, stopsFirst, skipsBatch, pauses, givesUp } = demands
-  const waiting = [...BATCHES]
+  const waiting = [...batches]
   const handled: number[] = []
   let [actors, stopped, idleSinceMs, pausedMs, isBusy] = [0, 0, 0, 0, false]
+  let failuresInARow = 0
   const work = async (event: string, fails = event === fatal) => {
     probe.note(fails ? `${event}, which fails` : event)
     pausedMs += performance.now() - idleSinceMs
@@ -74,7 +92,7 @@ function fakeActors(probe: Probe, demands: Demands<'4a.1'>, failing: readonly nu
       `actor ${id} starts before actor ${id - 1} has stopped`,
     )
     await work(`actor ${id} starts`)
-    if (id > 1) checkPause(pauses, pausedMs)
+    if (id > 1) checkPause(pauses, pausedMs, failuresInARow)
     let hasFailed = false
     const handle = async (messages: number[]) => {
       const [batch = 0] = messages
@@ -87,6 +105,7 @@ function fakeActors(probe: Probe, demands: Demands<'4a.1'>, failing: readonly nu
         event,
       )
       hasFailed = failing.includes(batch)
+      failuresInARow = hasFailed ? failuresInARow + 1 : 0
       await work(event, hasFailed).finally(() => {
         pausedMs = 0
       })
@@ -94,7 +113,7 @@ function fakeActors(probe: Probe, demands: Demands<'4a.1'>, failing: readonly nu
     return { handle, stop: () => work(`actor ${id} stops`).then(() => void stopped++) }
   }
   const receive = async (): Promise<number[]> => {
-    if (waiting.length === BATCHES.length) await probe.sleep(20)
+    if (waiting.length === batches.length) await probe.sleep(20)
     feeds(
       actors > 0,
       'call start() before it waits for the mailbox',
@@ -117,6 +136,33 @@ async function failToWake(probe: Probe, receive: Watched<unknown>, takesAll: Dem
     OVERSLEEPS,
   )
   once(false, 'let send(9) itself wake the waiting receive, without a timer', 'that took until a timer had fired')
+}
+
+/** An actor that is slow has not failed, and may still write to the log. */
+async function checkSlowBatch(probe: Probe, supervise: typeof Supervisor.supervise, feeds: Demand): Promise<void> {
+  probe.begin('supervise', 'a mailbox with 2 batches, and an actor whose handle() takes minutes for the first')
+  const slowBatch = probe.stall()
+  let [actors, isBusy] = [0, false]
+  const expectIdle = (event: string) =>
+    feeds(
+      !isBusy,
+      'await handle(), however long it takes, because a slow actor has not failed',
+      `${event} while actor 1 is still handling batch 1`,
+    )
+  const handle = async ([batch]: number[]) => {
+    expectIdle(`it hands over batch ${batch}`)
+    isBusy = true
+    await slowBatch
+    isBusy = false
+  }
+  const start = async (): Promise<Actor<number>> => {
+    expectIdle(`actor ${++actors} starts`)
+    return { handle, stop: async () => {} }
+  }
+  const batches = [[1], [2]]
+  const receive = async () => batches.shift() ?? new Promise<never>(() => {})
+  probe.watch(() => supervise({ receive }, start), 'supervise')
+  await slowBatch
 }
 
 /** The supervisor may give up on an actor that is slow to stop, but must not start another beside it. */
@@ -255,24 +301,30 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
   }),
 
   supervisor('4a.1', async (probe, { supervise }, demands) => {
-    const { stopsFirst, skipsBatch, pauses, givesUp } = demands
-    const cases = [
-      ...subsets(BATCHES).map((failing) => ({ failing, fatal: '' })),
-      ...['actor 1 starts', 'actor 1 stops', 'actor 2 starts'].map((fatal) => ({ failing: [1], fatal })),
+    const { feeds, stopsFirst, skipsBatch, pauses, givesUp } = demands
+    const fatalEvents = ['actor 1 starts', 'actor 1 stops', 'actor 2 starts']
+    const plans: readonly Plan[] = [
+      ...subsets(BATCHES).map((failing) => ({ batches: BATCHES, failing, fatal: '' })),
+      ...fatalEvents.map((fatal) => ({ batches: BATCHES, failing: [1], fatal })),
+      { batches: MANY_BATCHES, failing: MANY_BATCHES, fatal: '' },
     ]
-    for (const { failing, fatal } of cases) {
-      const { start, receive, handled, countActors } = fakeActors(probe, demands, failing, fatal)
+    for (const plan of plans) {
+      const { batches, failing, fatal } = plan
+      const { start, receive, handled, countActors } = fakeActors(probe, demands, plan)
+      const some = failing.length === batches.length ? 'all of them' : `batch ${listOf(failing)}`
       probe.life.stderr = ''
       probe.begin(
         'supervise',
-        `a mailbox with ${BATCHES.length} batches, and actors whose handle() rejects for ${failing.length === 0 ? 'none of them' : `batch ${listOf(failing)}`}${fatal && `. There is also an error when ${fatal}`}`,
+        `a mailbox with ${batches.length} batches, and actors whose handle() rejects for ${failing.length === 0 ? 'none of them' : some}${fatal && `. There is also an error when ${fatal}`}`,
       )
       const running = probe.watch(() => supervise({ receive }, start), 'supervise')
-      await probe.sleep(10 * BATCHES.length * RESTART_DELAY_MS)
+      await probe.sleep(batches.length * (PAUSE_MS_MAX.repeated + RESTART_DELAY_MS))
       if (fatal === '' && failing.length === 0 && running.state === 'rejected') throw running.error
       skipsBatch(
         fatal !== '' || running.state !== 'rejected',
-        'catch every error of handle(), replace the actor, and continue with the next batch',
+        'catch every error of handle(), replace the actor, and continue with the next batch, however many have failed',
+        undefined,
+        QUITS,
       )
       givesUp(
         running.state === (fatal === '' ? 'pending' : 'rejected'),
@@ -283,7 +335,7 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
       )
       if (fatal !== '') continue
       skipsBatch(
-        handled.length === BATCHES.length,
+        handled.length === batches.length,
         `continue with batch ${handled.length + 1}`,
         'then nothing happened',
       )
@@ -299,6 +351,7 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
         'The service would keep restarting, and the operator could not see that the disk is full.',
       )
     }
+    await checkSlowBatch(probe, supervise, feeds)
     await checkSlowStop(probe, supervise, stopsFirst)
   }),
 ]

@@ -134,7 +134,7 @@ async function checkWaiting(context: Context<'4b'>): Promise<void> {
   await finish(busy)
 }
 
-async function checkClosingWhileFull(context: Context<'4b'>): Promise<void> {
+async function checkClosing(context: Context<'4b'>): Promise<void> {
   const { probe, serve, endsOnClose } = context
   for (const [ending, happen] of [RESET, DESTROY]) {
     probe.begin(NAME, `${NOT_READING}. When the socket is full, ${ending}`)
@@ -150,6 +150,20 @@ async function checkClosingWhileFull(context: Context<'4b'>): Promise<void> {
     })
     working.client.write('INCR')
     await working.expectResolved(endsOnClose)
+
+    probe.begin(NAME, `a client has read its reply, and sends nothing more. Later, ${ending}`)
+    const idle = await serve(async function* () {
+      yield 'OK'
+    })
+    idle.client.write('INCR')
+    await until(probe, () => idle.ended > 0 && idle.received !== '')
+    happen(idle)
+    endsOnClose(
+      (await idle.outcome()).state === 'resolved',
+      'resolve, because the connection is over',
+      undefined,
+      'A server destroys idle sockets when it shuts down. A rejection would then end the process, and a promise that stays pending would never let its caller continue.',
+    )
   }
 }
 
@@ -186,6 +200,6 @@ async function checkTwoFull(context: Context<'4b'>): Promise<void> {
 export const BACKPRESSURE_CONTRACT: Contract = contract('4b', { allowHalfOpen: true }, [
   checkWaiting,
   checkManyChunks,
-  checkClosingWhileFull,
+  checkClosing,
   checkTwoFull,
 ])

@@ -1,5 +1,6 @@
 /** The direct checks of `connection.ts` in stage 3: clients that hurry, idle or leave. */
 
+import type { Socket } from 'node:net'
 import {
   type Context,
   contract,
@@ -14,17 +15,26 @@ import {
 import type { Contract } from '#minikv-checks/contracts/contract'
 import { product, range } from '#minikv-checks/contracts/inputs'
 import { SETTLE_MS, until } from '#minikv-checks/contracts/loopback.node'
-import { show } from '#minikv-checks/contracts/probe.node'
+import { type Probe, show } from '#minikv-checks/contracts/probe.node'
 import { DESTROYED, type ServedConnection } from '#minikv-checks/contracts/served-connection.node'
 import { betweenCalls } from '#minikv-checks/contracts/shared-state.node'
 
 /** Three of these stay below a socket's high-water mark, so even code that waits for 'drain' leaves them unsent. */
 const SMALL_PIECE_BYTES = 4 * KIB
 const SLOW_CLIENT = 'a client asks for more bytes than the network holds, and closes its sending side'
-const TIMEOUT: Ending = [
-  'the socket fails with ETIMEDOUT',
-  ({ socket }) => socket.destroy(Object.assign(new Error('read ETIMEDOUT'), { code: 'ETIMEDOUT', syscall: 'read' })),
+const FAILURES: readonly Ending[] = [
+  RESET,
+  failureWith('ETIMEDOUT'),
+  failureWith('EHOSTUNREACH'),
+  ['the socket fails with an error that has no code', ({ socket }) => socket.destroy(new Error('the socket failed'))],
 ]
+
+function failureWith(code: string): Ending {
+  return [
+    `the socket fails with ${code}`,
+    ({ socket }) => socket.destroy(Object.assign(new Error(`read ${code}`), { code, syscall: 'read' })),
+  ]
+}
 
 async function leave({ probe, staysOpen }: Context<'3a.1'>, served: ServedConnection): Promise<void> {
   probe.note(`${served.name} closed the connection`)
@@ -146,6 +156,11 @@ async function checkLongInput(context: Context<'3a.1'>): Promise<void> {
   await leave(context, echo)
 }
 
+async function awaitHalfClose(probe: Probe, client: Socket): Promise<void> {
+  await until(probe, () => client.writableFinished) // on a busy machine, a real timer can overtake the FIN
+  await probe.sleep(SETTLE_MS)
+}
+
 async function halfClosedAndFull({ probe, serve }: Context<'3b.3'>): Promise<ServedConnection> {
   const served = await serve(async function* (_, self) {
     // Twice, because even a paused client reads a little, which makes room again.
@@ -174,8 +189,7 @@ async function checkHalfClose(context: Context<'3b.3'>): Promise<void> {
     const sends = chunks.map(show).join(' and then ') || 'nothing'
     probe.begin(NAME, `a client sends ${sends}, and closes its sending side before any reply is ready`)
     const served = await serve(async function* (chunk, { client }) {
-      await until(probe, () => client.writableFinished) // on a busy machine, a real timer can overtake the FIN
-      await probe.sleep(SETTLE_MS)
+      await awaitHalfClose(probe, client)
       yield `(reply to ${chunk})`
     })
     for (const chunk of chunks) {
@@ -207,8 +221,27 @@ async function checkHalfClose(context: Context<'3b.3'>): Promise<void> {
   await expectEnd(slow)
 }
 
-async function checkErrors(context: Context<'3b.3'>): Promise<void> {
-  const { probe, serve, survivesReset, hidesNoBug } = context
+async function checkBugs({ probe, serve, hidesNoBug }: Context<'3b.3'>): Promise<void> {
+  for (const [isHalfClosed, code, pieces] of product([false, true], ['', 'ERR_INVALID_ARG_TYPE'], [[], ['OK']])) {
+    const bug = Object.assign(new TypeError('a typo in the server'), code && { code })
+    const sends = `a client sends a chunk${isHalfClosed ? ', and closes its sending side' : ''}`
+    const throws = `throws a TypeError${code && ` with the code ${code}`}`
+    probe.begin(NAME, `${sends}. respond ${pieces.length > 0 ? "yields 'OK', and then " : ''}${throws}`)
+    const served = await serve(async function* (_, { client }) {
+      if (isHalfClosed) await awaitHalfClose(probe, client)
+      yield* pieces
+      throw bug
+    })
+    served.client.write('INCR')
+    if (isHalfClosed) served.client.end()
+    const { error } = await served.outcome()
+    if (served.socket.destroyed) probe.note(DESTROYED)
+    hidesNoBug(error === bug, 'reject with that TypeError, because the connection had not failed')
+  }
+}
+
+async function checkFailures(context: Context<'3b.3'>): Promise<void> {
+  const { probe, serve, survivesReset } = context
   const expectSurvival = async (served: ServedConnection) => {
     await until(probe, () => served.socket.closed)
     await served.expectResolved(survivesReset)
@@ -216,7 +249,7 @@ async function checkErrors(context: Context<'3b.3'>): Promise<void> {
     survivesReset(served.unhandled === undefined, "listen for 'error' for as long as the socket exists", seen)
   }
 
-  for (const [[ending, happen], isBusy] of product([RESET, TIMEOUT], [false, true])) {
+  for (const [[ending, happen], isBusy] of product(FAILURES, [false, true])) {
     probe.begin(NAME, `${ending} while ${isBusy ? 'respond is working on a chunk' : 'no command is in progress'}`)
     const served = await serve(async function* (_, self) {
       happen(self)
@@ -231,22 +264,6 @@ async function checkErrors(context: Context<'3b.3'>): Promise<void> {
   const vanishing = await halfClosedAndFull(context)
   vanishing.client.resetAndDestroy()
   await expectSurvival(vanishing)
-
-  for (const pieces of [[], ['OK']]) {
-    const bug = new TypeError('a typo in the server')
-    probe.begin(
-      NAME,
-      `a client sends a chunk, and respond ${pieces.length > 0 ? "yields 'OK', and then " : ''}throws a TypeError`,
-    )
-    const served = await serve(async function* () {
-      yield* pieces
-      throw bug
-    })
-    served.client.write('INCR')
-    const { error } = await served.outcome()
-    if (served.socket.destroyed) probe.note(DESTROYED)
-    hidesNoBug(error === bug, 'reject with that TypeError, because the connection had not failed')
-  }
 }
 
 /** What ends one connection must not end another. */
@@ -287,5 +304,5 @@ async function checkNeighbour(context: Context<'3b.3'>): Promise<void> {
 /** The checks of a connection's loop. */
 export const CONNECTION_CONTRACTS: readonly Contract[] = [
   contract('3a.1', { allowHalfOpen: false }, [checkOrder, checkClosing, checkQuitWhileFull, checkLongInput]),
-  contract('3b.3', { allowHalfOpen: true }, [checkHalfClose, checkErrors, checkNeighbour]),
+  contract('3b.3', { allowHalfOpen: true }, [checkHalfClose, checkBugs, checkFailures, checkNeighbour]),
 ]

@@ -191,6 +191,15 @@ export const FILE_CONTRACTS: readonly Contract[] = [
     const { holdsChunks, lazily, rejects } = demands
     const { disk } = probe.lab.program()
     const draft = join(DIR, DRAFT)
+    const expectPrivate = (when: string) => {
+      const mode = fs.statSync(draft).mode & 0o777
+      holdsChunks(
+        mode === 0o600,
+        'create the draft with the mode 0o600',
+        `the draft's mode was 0o${mode.toString(8)} ${when}`,
+        "The draft has all of the store's data, which other users of the machine could read.",
+      )
+    }
     function* chunks(): Generator<Buffer> {
       for (const [at, chunk] of CHUNKS.entries()) {
         const written = contentsOf(probe, DRAFT) ?? ''
@@ -199,6 +208,7 @@ export const FILE_CONTRACTS: readonly Contract[] = [
           'take one chunk at a time from the iterable, and await its write before it takes the next',
           `it took chunk ${at + 1} while the draft held ${show(written)}`,
         )
+        if (at > 0) expectPrivate(`while it held ${show(written)}`)
         yield Buffer.from(chunk)
       }
     }
@@ -223,13 +233,7 @@ export const FILE_CONTRACTS: readonly Contract[] = [
         afterPowerFailure(probe, DRAFT) === CHUNKS.join(''),
         `leave exactly ${show(CHUNKS.join(''))} on the disk: ${DRAFT_ADVICE[fault]}`,
       )
-      const mode = fs.statSync(draft).mode & 0o777
-      holdsChunks(
-        mode === 0o600,
-        'create the draft with the mode 0o600',
-        `its mode is 0o${mode.toString(8)}`,
-        "The draft has all of the store's data, which other users of the machine could read.",
-      )
+      expectPrivate('at the end')
     }
 
     await checkPublishing(probe, publishDraft, demands)

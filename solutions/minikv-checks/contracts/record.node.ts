@@ -4,11 +4,11 @@ import { isDeepStrictEqual } from 'node:util'
 import { crc32 } from 'node:zlib'
 import type * as Records from '#minikv/record'
 import { type Contract, contractsOf, type Demand, type Mistake } from '#minikv-checks/contracts/contract'
-import { range } from '#minikv-checks/contracts/inputs'
+import { product, range } from '#minikv-checks/contracts/inputs'
 import { type Probe, show, type Text } from '#minikv-checks/contracts/probe.node'
 import { PROBED_VERSION } from '#minikv-checks/contracts/program.node'
 import { betweenCalls } from '#minikv-checks/contracts/shared-state.node'
-import { countOf } from '#minikv-checks/contracts/wording'
+import { countOf, spanOf } from '#minikv-checks/contracts/wording'
 
 const HEADER_BYTES = 13
 const LARGE_VALUE = 'x'.repeat(70_000)
@@ -185,6 +185,24 @@ class Decoder {
       )
     }
   }
+
+  /** The last byte stays intact, so that no run of zeros can be part of a torn tail. */
+  tryZeroedRuns(demand: Demand): void {
+    const whole = logOf(PAIR)
+    const last = whole.length - 1
+    const lengths = [1, 4, HEADER_BYTES, recordOf(PAIR[0]).length, last]
+    for (const [length, start] of product(lengths, range(0, last))) {
+      if (start + length > last) continue
+      const bytes = Buffer.from(whole).fill(0, start, start + length)
+      if (bytes.equals(whole)) continue
+      this.expectError(
+        demand,
+        `${this.#pair}. Zeros have replaced ${spanOf(start, start + length - 1, 'byte', 'bytes')}`,
+        bytes,
+        'other bytes follow those zeros, so they are damage, and not the end of the log',
+      )
+    }
+  }
 }
 
 function andZeros(count: number): string {
@@ -212,6 +230,7 @@ export const RECORD_CONTRACTS: readonly Contract[] = [
       )
     decoder.tryPrefixes(decodes, 0)
     decoder.tryDamage(noticesDamage, 0)
+    decoder.tryZeroedRuns(noticesDamage)
     for (const version of [...range(0, PROBED_VERSION + 1), 255]) {
       const input = `an intact record of version ${version}; ${WITH_VERSION}`
       if (version >= 1 && version <= PROBED_VERSION) decoder.expectValues(versions, input, recordOf(7, version), [7])
@@ -225,6 +244,7 @@ export const RECORD_CONTRACTS: readonly Contract[] = [
     const decoder = new Decoder(probe, module, 'recoverRecords')
     for (const zeros of [0, 2, HEADER_BYTES, 100]) decoder.tryPrefixes(dropsTail, zeros)
     for (const zeros of [0, 100]) decoder.tryDamage(noticesDamage, zeros)
+    decoder.tryZeroedRuns(noticesDamage)
     decoder.expectValues(
       dropsTail,
       `two intact records${andZeros(MANY_ZEROS)}`,

@@ -7,7 +7,7 @@ import type * as Deduplication from '#minikv/deduplication'
 import type * as Shedding from '#minikv/load-shedder'
 import type { Reply } from '#minikv/reply'
 import type { Session } from '#minikv/sessions'
-import { type Contract, contractsOf, type Demands } from '#minikv-checks/contracts/contract'
+import { type Contract, contractsOf, type Demand, type Demands } from '#minikv-checks/contracts/contract'
 import { product, range, sequences } from '#minikv-checks/contracts/inputs'
 import { NOTHING, type Probe, show } from '#minikv-checks/contracts/probe.node'
 import { areErrors } from '#minikv-checks/contracts/replies'
@@ -16,7 +16,8 @@ import { countOf, listOf, spanOf } from '#minikv-checks/contracts/wording'
 
 const ENDINGS = ['resolves', 'rejects'] as const
 const TIMEOUT_MS = 100
-const LONG_SESSION = 3_000
+/** The lengths at which a session's size is checked. Code may prune only above a round size, such as 10,000. */
+const SESSION_LENGTHS = [3_000, 6_000, 9_000, 12_000]
 /** The requests that overtake one slow request, which keeps `oldest` from rising. */
 const OVERTAKING = 2_100
 /** The limit that `ClusterNode` uses. */
@@ -128,6 +129,28 @@ async function checkSlowRequest(
   )
 }
 
+/** Ends once the code has pruned, so that a solution which takes quadratic time stays quick. */
+async function checkLongSession(
+  probe: Probe,
+  shouldApply: typeof Deduplication.shouldApply,
+  remembers: Demand,
+): Promise<void> {
+  const session = newSession()
+  let sent = 0
+  for (const length of SESSION_LENGTHS) {
+    probe.begin('shouldApply', `${length} requests in order, whose oldest rises in steps of 10`)
+    for (const number of range(sent + 1, length)) shouldApply(session, number, number - (number % 10))
+    sent = length
+    if (session.applied.size < length / 2) return
+    await probe.sleep(0) // so that slow code is not taken for an endless loop
+  }
+  remembers(
+    false,
+    'delete the numbers below session.oldest from session.applied',
+    `session.applied has ${session.applied.size} numbers`,
+  )
+}
+
 /** The checks of a request's deadline, its admission and its copies. */
 export const REQUEST_CONTRACTS: readonly Contract[] = [
   deadline('6a.1', async (probe, { withTimeout }, { settles, clearsTimer, ignoresLate }) => {
@@ -176,8 +199,8 @@ export const REQUEST_CONTRACTS: readonly Contract[] = [
   shedding('6a.2', async (probe, { LoadShedder }, { admits, refuses, frees }) => {
     const error = new Error('the request failed')
     for (const [limit, size, ending] of [...product([1, 2], [1, 3], ENDINGS), [REAL_LIMIT, 1, 'resolves'] as const]) {
-      const commands = range(1, size).map((): Command => ({ name: 'INCR', key: 'n' }))
-      const replies = commands.map((): Reply => ({ type: 'integer', value: 1n }))
+      const newCommands = () => range(1, size).map((): Command => ({ name: 'INCR', key: 'n' }))
+      const replies = range(1, size).map((): Reply => ({ type: 'integer', value: 1n }))
       probe.begin('LoadShedder.constructor', `limit ${limit}`)
       const shedder = new LoadShedder(limit)
       for (const isFirst of [true, false]) {
@@ -193,7 +216,7 @@ export const REQUEST_CONTRACTS: readonly Contract[] = [
             probe.note(`request ${id} ran`)
             return probe.sleep(10).then(() => (ending === 'resolves' ? replies : Promise.reject(error)))
           }
-          return probe.watch(() => shedder.admit(commands, run), `request ${id}`)
+          return probe.watch(() => shedder.admit(newCommands(), run), `request ${id}`)
         })
         await probe.sleep(0)
         const refused = spanOf(limit + 1, limit + 2, 'request', 'requests')
@@ -228,7 +251,7 @@ export const REQUEST_CONTRACTS: readonly Contract[] = [
     await checkSlowRequest(probe, new LoadShedder(1), { admits, refuses })
   }),
 
-  deduplication('7a.5', (probe, { shouldApply }, { once, refusesOld, remembers, deterministic }) => {
+  deduplication('7a.5', async (probe, { shouldApply }, { once, refusesOld, remembers, deterministic }) => {
     const decide = (session: Session, number: number, oldest: number) => {
       const before = { ...session, applied: new Set(session.applied) }
       const input = () => `${showSession(before)}. Request number ${number} arrives, and carries oldest ${oldest}`
@@ -277,14 +300,7 @@ export const REQUEST_CONTRACTS: readonly Contract[] = [
         )
       }
     }
-    probe.begin('shouldApply', `${LONG_SESSION} requests in order, whose oldest rises in steps of 10`)
-    const session = newSession()
-    for (const number of range(1, LONG_SESSION)) shouldApply(session, number, number - (number % 10))
-    remembers(
-      session.applied.size < LONG_SESSION / 2,
-      'delete the numbers below session.oldest from session.applied',
-      `session.applied has ${session.applied.size} numbers`,
-    )
+    await checkLongSession(probe, shouldApply, remembers)
 
     probe.begin(
       'shouldApply',

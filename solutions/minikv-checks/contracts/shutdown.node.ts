@@ -14,9 +14,12 @@ const DEADLINE_MS = { least: 4_500, most: 5_500 } as const
 /** What counts as at once, after the last connection has closed. */
 const DELAY_MS_MAX = 300
 const JUMP_AT_MS = 1_000
-const STATES = ['idle', 'busy', 'idle again after a command'] as const
+const STATES = ['idle', 'busy', 'idle again after two commands'] as const
+/** The server ends the socket after its reply to QUIT, and the client may keep its own side open. */
+const QUIT_STATES = ['idle after QUIT', 'busy with QUIT'] as const
 
-type State = (typeof STATES)[number] | 'closed'
+/** A closed connection was busy until it closed. */
+type State = (typeof STATES)[number] | (typeof QUIT_STATES)[number] | 'closed'
 
 interface Connection extends Pair {
   readonly name: string
@@ -41,9 +44,20 @@ type Case = (
 ) => Promise<void>
 
 /** Only `hangUp` both ends a socket and limits the wait for its client. */
-function fateOf({ socket, hasTimeout }: Connection): string {
+function fateOf({ socket, state, hasTimeout }: Connection): string {
   if (!socket.writableEnded) return socket.destroyed ? 'destroyed' : 'left open'
-  return hasTimeout ? 'hung up' : 'ended without hangUp'
+  if (hasTimeout) return 'hung up'
+  return isQuitting(state) ? 'not passed to hangUp, although QUIT ends only the sending side' : 'ended without hangUp'
+}
+
+function isQuitting(state: State): boolean {
+  return QUIT_STATES.some((each) => each === state)
+}
+
+/** Ends a busy connection's command, as the given server does. */
+function finishCommand(shutdown: Stopping.Shutdown, { socket, state }: Connection): void {
+  if (isQuitting(state)) socket.end()
+  shutdown.onIdle(socket)
 }
 
 /** Watches the calls of `setTimeout`, because a destroyed socket keeps no trace of them. */
@@ -100,8 +114,13 @@ function withServer({ probe, module, refuses }: Context, states: readonly State[
         .on('close', () => shutdown.onClose(socket))
       shutdown.onIdle(socket)
       if (state !== 'idle') shutdown.onBusy(socket)
-      if (state === 'idle again after a command') shutdown.onIdle(socket)
+      if (state === 'idle again after two commands') {
+        shutdown.onIdle(socket)
+        shutdown.onBusy(socket)
+        shutdown.onIdle(socket)
+      }
       refuses(socket.writable, 'close no connection before stop is called', `it closed ${connection.name} before stop`)
+      if (state === 'idle after QUIT') finishCommand(shutdown, connection)
       if (state === 'closed') await new Promise((resolve) => socket.destroy().once('close', resolve))
     }
     const stop = async () => {
@@ -143,7 +162,13 @@ function checkNewInstance({ probe, module, refuses }: Context): Promise<void> {
 
 async function checkDraining(context: Context): Promise<void> {
   const { probe, refuses, finishes, waits } = context
-  for (const states of [...sequences(STATES, 1, 2), [], range(1, 7).flatMap(() => STATES)]) {
+  const cases: readonly (readonly State[])[] = [
+    ...sequences(STATES, 1, 2),
+    [],
+    ...sequences(QUIT_STATES, 1),
+    range(1, 7).flatMap(() => STATES),
+  ]
+  for (const states of cases) {
     const each =
       states.map((state, at) => `connection ${at + 1} is ${state}`).join(', and ') || 'no client is connected'
     probe.begin(
@@ -152,14 +177,15 @@ async function checkDraining(context: Context): Promise<void> {
     )
     await withServer(context, states, async (connections, stop, shutdown) => {
       const stopping = await stop()
-      for (const idle of connections.filter(({ state }) => state !== 'busy')) expectFate(refuses, idle, 'hung up')
-      for (const busy of connections.filter(({ state }) => state === 'busy')) {
+      for (const idle of connections.filter(({ state }) => state.startsWith('idle')))
+        expectFate(refuses, idle, 'hung up')
+      for (const busy of connections.filter(({ state }) => state.startsWith('busy'))) {
         await probe.sleep(SETTLE_MS)
         expectFate(finishes, busy, 'left open')
         waits(stopping.state === 'pending', `keep waiting, because ${busy.name} has not had its reply`)
         probe.name = 'Shutdown.onIdle'
         probe.note(`after stop, ${busy.name} finished its command, and the server called onIdle`)
-        shutdown.onIdle(busy.socket)
+        finishCommand(shutdown, busy)
         await settle(probe, [busy])
         expectFate(finishes, busy, 'hung up')
         probe.name = NAME
@@ -178,8 +204,8 @@ async function checkDraining(context: Context): Promise<void> {
 }
 
 async function checkLeaving(context: Context): Promise<void> {
-  const { probe, forgets } = context
-  for (const state of ['idle', 'busy'] as const) {
+  const { probe, refuses, forgets } = context
+  for (const state of STATES) {
     probe.begin(NAME, `stop is called while a connection is ${state}. Its client then resets it`)
     await withServer(context, [state], async (connections, stop) => {
       const stopping = await stop()
@@ -202,6 +228,15 @@ async function checkLeaving(context: Context): Promise<void> {
       await expectEnd(context, connections, await stop())
     })
   }
+
+  probe.begin(NAME, 'connection 1 is idle, and connection 2 closes while it is busy. Later, stop is called')
+  await withServer(context, ['idle', 'closed'], async (connections, stop) => {
+    const [idle] = connections as [Connection, Connection] // one for each state
+    const stopping = await stop()
+    expectFate(refuses, idle, 'hung up')
+    idle.client.end()
+    await expectEnd(context, connections, stopping)
+  })
 }
 
 /** The end of one connection, before or after the call of `stop`, must not end the wait for another. */
@@ -278,6 +313,29 @@ async function checkDeadline(context: Context): Promise<void> {
   })
 }
 
+/** `hangUp` closes a connection only once its client is silent, so an idle one can outlast the deadline too. */
+async function checkTalkativeClient(context: Context): Promise<void> {
+  const { probe, givesUp } = context
+  probe.begin(NAME, 'stop is called while a connection is idle. Its client ignores the hang-up, and keeps sending')
+  await withServer(context, ['idle'], async (connections, stop) => {
+    const [{ client }] = connections as [Connection] // one for each state
+    let isLate = false
+    void probe.sleep(DEADLINE_MS.most).then(() => {
+      isLate = true
+    })
+    const stopping = await stop()
+    while (stopping.state === 'pending' && !isLate) {
+      client.write('PING')
+      await probe.sleep(2 * SETTLE_MS)
+    }
+    if (stopping.state === 'pending') probe.note('stop was still waiting after 5.5 s')
+    givesUp(
+      stopping.state === 'resolved',
+      'resolve 5 s after the call, although hangUp is still waiting for that client',
+    )
+  })
+}
+
 /** Comes last, so that only the choice of the clock can fail it. */
 async function checkClockJump(context: Context): Promise<void> {
   const { probe, givesUp } = context
@@ -310,6 +368,7 @@ export const SHUTDOWN_CONTRACT: Contract = contractsOf<typeof Stopping>('shutdow
       checkLeaving,
       checkRemaining,
       checkDeadline,
+      checkTalkativeClient,
       checkLateStop,
       checkClockJump,
     ])

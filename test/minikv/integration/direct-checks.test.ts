@@ -10,6 +10,8 @@ import { stubOf, withStubs } from '../../../chapters/commands/minikv/core/stub.t
 import { programAfter, programBefore } from '../../../chapters/commands/minikv/versions/program.ts'
 import { exhaustiveUnless } from '../../harness/exhaustive.ts'
 import { otherCoreAt } from '../other-core/files.ts'
+import { HARMLESS_CHOICES } from '../other-core/harmless-choices.ts'
+import { INPUT_MISTAKES } from '../other-core/input-mistakes.ts'
 import { type Edit, MISTAKES } from '../other-core/mistakes.ts'
 import { RAFT_MISTAKES } from '../other-core/raft-mistakes.ts'
 import { SHARING_MISTAKES } from '../other-core/sharing-mistakes.ts'
@@ -87,8 +89,8 @@ describe.for(TASKS)('task $checkpoint in $file', { timeout: 120_000 }, (task) =>
   })
 })
 
-describe('a mistake that only a large input or a long wait shows', { timeout: 120_000 }, () => {
-  test.for([...SIZE_MISTAKES, ...TIMEOUT_MISTAKES])(
+describe('a mistake that only a large or unusual input, or a long wait, shows', { timeout: 120_000 }, () => {
+  test.for([...SIZE_MISTAKES, ...INPUT_MISTAKES, ...TIMEOUT_MISTAKES])(
     'breaks $clause in $file',
     async ({ checkpoint, file, clause, edit }) => {
       expect((await checkAlone(checkpoint, file, planted(file, edit)))?.violation?.clause).toBe(clause)
@@ -104,6 +106,13 @@ describe("a mistake in Raft's rules that only some inputs show", { timeout: 120_
   test('is no mistake if reads are answered as soon as all earlier terms are committed', async () => {
     const edit: Edit = ['log.termAt(log.commitIndex) <', '(log.termAt(log.commitIndex + 1) || log.term) <']
     expect(await checkAlone('7c.1', 'read-queue.ts', planted('read-queue.ts', edit))).toBeUndefined()
+  })
+})
+
+describe('a harmless choice passes', { timeout: 120_000 }, () => {
+  test.for(HARMLESS_CHOICES)('at %s: %s', async ([step, , file, ...edits]) => {
+    const text = edits.reduce((before, edit) => planted(file, edit, before), other.get(file) ?? '')
+    expect(await checkAlone(step, file, text)).toBeUndefined()
   })
 })
 

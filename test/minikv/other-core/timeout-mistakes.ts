@@ -70,6 +70,15 @@ export const TIMEOUT_MISTAKES: readonly RareMistake[] = [
     clause: 'oneRequest',
     edit: ['await execute(commands)', `(await ${limited('execute(commands)')}) ?? (await execute(commands))`],
   },
+  {
+    checkpoint: '4a.1',
+    file: 'supervisor.ts',
+    clause: 'feeds',
+    edit: [
+      'actor.handle(await mailbox.receive())',
+      `mailbox.receive().then((batch) => ${limited('actor.handle(batch)')})`,
+    ],
+  },
   { checkpoint: '4a.1', file: 'supervisor.ts', clause: 'stopsFirst', edit: impatient('actor.stop()') },
   { checkpoint: '4b', file: 'connection.ts', clause: 'waits', edit: impatient('drained(socket)') },
   {
