@@ -4,7 +4,7 @@ import { Handover } from '#streams-and-shards/handover'
 import { LEASE_MS } from '#streams-and-shards/workers/leases'
 import { LeasedStore } from '../fixtures/leased-store.ts'
 
-test('a worker goes on if the store rejects a release, and the lease expires', async () => {
+test('a worker continues if the store rejects a release, and the lease expires', async () => {
   const unhandled: unknown[] = []
   const onUnhandled = (error: unknown) => unhandled.push(error)
   process.on('unhandledRejection', onUnhandled)
