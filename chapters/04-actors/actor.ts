@@ -1,6 +1,6 @@
 // Exercise 4.1 is optional. The chapter's own task is in chapters/minikv/: see docs/04-actors/minikv.md.
 // Read docs/04-actors/4.1-actor.md, fill in each `unimplemented` body, and run `npm run check 4.1`.
-// Stub 1d8e37d3: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub b6c6076a: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * The core of an actor: it handles one message at a time.
@@ -63,8 +63,8 @@ export class Actor<M> {
 
   /**
    * Signals that the mailbox has a message. Unless the actor is already awake,
-   * schedules it to start once the current code has finished. This may be
-   * called a million times before the actor starts.
+   * schedules it to start in a microtask, once the current code has finished.
+   * This may be called a million times before the actor starts.
    *
    * @exercise 4.1c Start the actor once, however often it is woken, and never
    * synchronously.
@@ -76,8 +76,9 @@ export class Actor<M> {
   /**
    * Handles messages until the mailbox is empty. Each message starts only after
    * the previous one is done, however long that takes. After `MESSAGES_A_TURN`
-   * messages without a wait, yields to other actors. Allocates no promise for a
-   * message that completes synchronously.
+   * messages without a wait, yields to other actors and continues in a
+   * microtask, because a virtual clock would not wait for a real timer.
+   * Allocates no promise for a message that completes synchronously.
    *
    * @exercise 4.1d Handle one message at a time, without starving other actors.
    */

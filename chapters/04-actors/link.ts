@@ -1,6 +1,6 @@
 // Exercise 4.5 is optional. The chapter's own task is in chapters/minikv/: see docs/04-actors/minikv.md.
 // Read docs/04-actors/4.5-remote.md, fill in each `unimplemented` body, and run `npm run check 4.5`.
-// Stub 0a15419e: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub 7ed6b1d5: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * The receiving end of the link from one sender to one actor.
@@ -34,7 +34,8 @@ export class Link<M> {
    * is the sender's sequence number, starting at 1. Throws a `Refusal` with
    * FAILED_PRECONDITION for a message that arrives too early. If the actor does
    * not accept the message, throws what `tell` throws, and the message will be
-   * resent.
+   * resent. If `tell` returns a promise, the sender must wait: the result is
+   * then a promise that resolves when the one from `tell` does.
    *
    *     arrives      1    3          2          3          3
    *     gapless      1    refused    2          3          dropped

@@ -58,8 +58,8 @@ export class Actor<M> {
 
   /**
    * Signals that the mailbox has a message. Unless the actor is already awake,
-   * schedules it to start once the current code has finished. This may be
-   * called a million times before the actor starts.
+   * schedules it to start in a microtask, once the current code has finished.
+   * This may be called a million times before the actor starts.
    *
    * @exercise 4.1c Start the actor once, however often it is woken, and never
    * synchronously.
@@ -73,8 +73,9 @@ export class Actor<M> {
   /**
    * Handles messages until the mailbox is empty. Each message starts only after
    * the previous one is done, however long that takes. After `MESSAGES_A_TURN`
-   * messages without a wait, yields to other actors. Allocates no promise for a
-   * message that completes synchronously.
+   * messages without a wait, yields to other actors and continues in a
+   * microtask, because a virtual clock would not wait for a real timer.
+   * Allocates no promise for a message that completes synchronously.
    *
    * @exercise 4.1d Handle one message at a time, without starving other actors.
    */

@@ -1,5 +1,9 @@
 import { afterEach, describe, expect, test } from 'vitest'
-import { settle } from '../harness/observe.ts'
+import { Actor, type Work } from '#actors/actor'
+import { Mailbox } from '#actors/mailbox'
+import { SystemMessage } from '#actors/system-message'
+import { expectFor } from '../harness/input.ts'
+import { observe, settle } from '../harness/observe.ts'
 import { traceCalls } from '../harness/traced.ts'
 import { ActorFixture } from './fixtures/actor-fixture.ts'
 
@@ -134,11 +138,24 @@ describe('one message at a time', () => {
       'after MESSAGES_A_TURN messages, the loop must yield to other actors, and continue in a later microtask',
     ).toEqual(['the other is done', 'busy is done'])
   })
+
+  test('an actor that yields is not idle until its mailbox is empty', async () => {
+    let handled = 0
+    const { actor } = openActor({ receive: () => handled++, fail: () => {} })
+    for (let n = 0; n < 5_000; n++) actor.tell(`message ${n}`)
+    const handledWhenIdle = observe(actor.whenIdle().then(() => handled))
+    await settle()
+    expectFor(
+      handledWhenIdle.value,
+      'an actor gets 5,000 messages at once, and the check counts the handled ones when `whenIdle` resolves',
+      'the actor must become idle, with #rest, when its mailbox is empty, and not when it only yields',
+    ).toBe(5_000)
+  })
 })
 
 describe('a message that fails', () => {
   test.each(['throws', 'rejects'])('the actor continues after a handler that %s', async (how) => {
-    const { system, log, lines } = open({ decide: () => 'resume' })
+    const { system, log, lines, failures } = open({ decide: () => 'resume' })
     const worker = traceCalls(
       'worker',
       system.spawn<string>('worker', () => (message) => {
@@ -153,6 +170,30 @@ describe('a message that fails', () => {
       lines,
       'a handler’s error, thrown or rejected, must go to `work.fail`, and the loop must continue with the next message',
     ).toEqual(['a', 'b'])
+    expect(
+      failures.map(({ error }) => String(error)),
+      'a handler’s error, thrown or rejected, must be passed to `work.fail` exactly once',
+    ).toEqual(['Error: a bad message'])
+  })
+
+  test.each(['throws', 'rejects'])('the actor continues after a system message that %s', async (how) => {
+    const lines: string[] = []
+    const { actor, mailbox } = openActor({
+      receive: (message) => lines.push(`handled ${message}`),
+      fail: (error) => lines.push(`failed with ${error}`),
+    })
+    const run = () => {
+      if (how === 'rejects') return Promise.reject(new Error('a bad start'))
+      throw new Error('a bad start')
+    }
+    mailbox.putInLine(new SystemMessage(run))
+    actor.tell('a')
+    await settle()
+    expectFor(
+      lines,
+      `the mailbox has a system message whose \`run\` ${how}, and then the message a`,
+      'a system message’s error must go to `work.fail` like a handler’s, and the loop must continue with the next message',
+    ).toEqual(['failed with Error: a bad start', 'handled a'])
   })
 
   test('the supervisor gets the error exactly once', async () => {
@@ -176,4 +217,10 @@ function open(...supervision: ConstructorParameters<typeof ActorFixture>) {
   const fixture = new ActorFixture(...supervision)
   const { system, clock, log, lines, failures } = fixture
   return { system, clock, log, lines, failures, pause: (durationMs: number) => fixture.pause(durationMs) }
+}
+
+/** Creates an actor outside any system, with room for 5,000 messages. */
+function openActor(work: Work<string>): { actor: Actor<string>; mailbox: Mailbox<string> } {
+  const mailbox = new Mailbox<string>({ path: '/worker', lose: () => undefined }, { capacity: 5_000 })
+  return { actor: new Actor(mailbox, work), mailbox }
 }

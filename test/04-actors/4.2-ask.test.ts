@@ -128,6 +128,20 @@ describe('a request', () => {
       'ask must begin a wait with `deadlines.begin` and leave it running, so that the request rejects at its deadline',
     ).toBe('rejects: NoReply')
   })
+
+  test('that waits for room in a full mailbox also rejects at its deadline', async () => {
+    const { system, clock } = new ActorFixture()
+    const stuck = system.spawn<unknown>('stuck', () => () => new Promise(() => {}), { capacity: 1, whenFull: 'wait' })
+    for (const message of ['never finishes', 'fills the mailbox']) stuck.tell(message)
+    await settle()
+    traceStep('ask with a timeout of 100 ms, while the actor’s mailbox stays full and makes senders wait')
+    const request = observe(stuck.ask<string>((reply) => reply, 100))
+    await clock.advance(100)
+    expect(
+      outcome(request),
+      'a request must reject at its deadline, even if the promise that `tell` returned is still pending',
+    ).toBe('rejects: NoReply')
+  })
 })
 
 describe('a late reply', () => {

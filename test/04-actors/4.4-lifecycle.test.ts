@@ -166,15 +166,35 @@ describe('the stop deadline', () => {
     ).toEqual(['worker ends'])
   })
 
+  test('ends the wait for a stop hook that hangs', async () => {
+    const fixture = new ActorFixture()
+    traceSetup('worker', 'worker has a stop hook that never finishes')
+    const worker = traceCalls(
+      'worker',
+      fixture.system.spawn<string>('worker', ({ onStop }) => {
+        onStop(() => new Promise(() => {}))
+        return () => {}
+      }),
+    )
+    const stopped = observe(worker.stop(100))
+    await fixture.clock.advance(100)
+    expect(outcome(stopped), 'at the deadline, stop must give up every wait, even for the actor’s `end`').toBe(
+      'resolves',
+    )
+  })
+
   test('hanging children are abandoned before their parent', async () => {
     const fixture = new ActorFixture()
+    traceSetup('parent', 'parent has three children, and each is handling a message that never finishes')
     const hanging: Behaviour<string> = () => () => new Promise(() => {})
     const parent = traceCalls(
       'parent',
       fixture.system.spawn<string>('parent', (context) => {
-        const child = context.spawn('child', hanging)
-        child.tell('a')
-        child.watch(() => fixture.log('the child has ended'))
+        for (const name of ['a', 'b', 'c']) {
+          const child = context.spawn(name, hanging)
+          child.tell('its work')
+          child.watch(() => fixture.log('a child has ended'))
+        }
         return () => {}
       }),
     )
@@ -188,8 +208,8 @@ describe('the stop deadline', () => {
     ).toBe('resolves')
     expect(
       fixture.lines,
-      'the children’s stops must start before the parent sets its timer, so that they end first at the deadline',
-    ).toEqual(['the child has ended', 'the parent has ended'])
+      'the stops of all children must start before the parent sets its timer, so that they all end first at the deadline',
+    ).toEqual(['a child has ended', 'a child has ended', 'a child has ended', 'the parent has ended'])
   })
 
   test('a second stop with an earlier deadline shortens the wait', async () => {
@@ -207,6 +227,26 @@ describe('the stop deadline', () => {
       [first, second].map(outcome),
       'every call of stop must set its own deadline, and all calls must resolve at the earliest one',
     ).toEqual(['resolves', 'resolves'])
+  })
+
+  test('a second stop with a later deadline does not extend the wait', async () => {
+    for (const withinMs of [10_000, 20]) {
+      const fixture = new ActorFixture()
+      traceSetup('worker', 'worker never finishes a message')
+      const worker = traceCalls(
+        'worker',
+        fixture.system.spawn<string>('worker', () => () => new Promise(() => {})),
+      )
+      worker.tell('a')
+      const first = observe(worker.stop(50))
+      await fixture.clock.advance(40)
+      const second = observe(worker.stop(withinMs))
+      await fixture.clock.advance(10)
+      expect(
+        [first, second].map(outcome),
+        'all calls of stop must resolve at the earliest deadline, even if a later call sets a later one',
+      ).toEqual(['resolves', 'resolves'])
+    }
   })
 
   test('a second stop with an earlier deadline also reaches the children', async () => {

@@ -161,16 +161,23 @@ describe('exactly one effect', () => {
   })
 
   test('when the actor has stopped, all pending messages are lost and none is sent', async () => {
-    const { clock, sent, lost, deliveries, add } = open('exactly one effect', { a: NEVER })
-    add('a', 'b')
-    await settle()
-    add('c')
-    deliveries.end()
-    await clock.advance(10_000)
-    expect(
-      lost.toSorted(),
-      'if the actor stops while a batch is in flight, that batch’s failed messages must also be reported as lost, once each, and not resent',
-    ).toEqual(['a', 'b', 'c'])
-    expect(sent, 'nothing may be sent after `end`').toEqual(['a', 'b'])
+    for (const [afterMs, moment] of [
+      [0, 'while the first batch is in flight'],
+      [ROUND_TRIP_MS + 1, 'during the delay before the resend'],
+    ] as const) {
+      const { clock, sent, lost, deliveries, add } = open('exactly one effect', { a: NEVER })
+      add('a', 'b')
+      await settle()
+      await clock.advance(afterMs)
+      add('c')
+      traceStep(`\`end\` is called ${moment}`)
+      deliveries.end()
+      await clock.advance(10_000)
+      expect(
+        lost.toSorted(),
+        'once the actor has stopped, every undelivered message must be reported as lost, once, including the failed messages of the last batch',
+      ).toEqual(['a', 'b', 'c'])
+      expect(sent, 'nothing may be sent after `end`').toEqual(['a', 'b'])
+    }
   })
 })

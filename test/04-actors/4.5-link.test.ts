@@ -1,15 +1,19 @@
 import { describe, expect, test } from 'vitest'
 import { Link } from '#actors/remote/link'
 import { Refusal } from '#networking/rpc/status'
+import { observe, outcome, settle } from '../harness/observe.ts'
 import { traceSetup, traceStep } from '../harness/traced.ts'
 
-/** Creates a link whose messages are their own sequence numbers, and a list of those delivered. */
-function open(isGapless: boolean) {
+/**
+ * Creates a link whose messages are their own sequence numbers, and a list of those delivered. The actor's `tell`
+ * returns `room`.
+ */
+function open(isGapless: boolean, room?: Promise<void>) {
   const arrived: string[] = []
   const actor = {
     tell: (message: string) => {
       arrived.push(message)
-      return undefined
+      return room
     },
   }
   traceSetup('link', isGapless ? 'a gapless link' : 'a link that allows gaps')
@@ -97,9 +101,31 @@ describe('the receiving end of a link', () => {
     ).toEqual(['a'])
   })
 
-  test('makes the sender wait while the mailbox is full', () => {
-    const room = Promise.resolve()
-    const link = new Link<string>({ tell: () => room }, true)
-    expect(link.receive(1, 'a'), 'return the promise from `tell`').toBe(room)
+  test('makes the sender wait while the mailbox is full', async () => {
+    const room = Promise.withResolvers<void>()
+    const { link } = open(true, room.promise)
+    traceStep('message 1 arrives, and `tell` returns a promise, because the mailbox is full')
+    const received = observe(Promise.resolve(link.receive(1, '1')))
+    await settle()
+    const rule = 'if `tell` returns a promise, receive must return a promise that resolves when that one does'
+    expect(outcome(received), rule).toBe('waits')
+    traceStep('the promise from `tell` resolves')
+    room.resolve()
+    await settle()
+    expect(received.state, rule).toBe('done')
+  })
+
+  test('drops a duplicate of a message that still waits for room in the mailbox', async () => {
+    const room = Promise.withResolvers<void>()
+    const { arrived, receive } = open(true, room.promise)
+    traceStep('the mailbox is full, so `tell` returns a promise')
+    receive(1, 1)
+    traceStep('the promise from `tell` resolves')
+    room.resolve()
+    await settle()
+    expect(
+      arrived,
+      'a message must be passed to `tell` once, even if its duplicate arrives while it waits for room in the mailbox',
+    ).toEqual(['1'])
   })
 })

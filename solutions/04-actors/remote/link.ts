@@ -29,7 +29,8 @@ export class Link<M> {
    * is the sender's sequence number, starting at 1. Throws a `Refusal` with
    * FAILED_PRECONDITION for a message that arrives too early. If the actor does
    * not accept the message, throws what `tell` throws, and the message will be
-   * resent.
+   * resent. If `tell` returns a promise, the sender must wait: the result is
+   * then a promise that resolves when the one from `tell` does.
    *
    *     arrives      1    3          2          3          3
    *     gapless      1    refused    2          3          dropped

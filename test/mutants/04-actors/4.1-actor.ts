@@ -109,4 +109,25 @@ export const mutants: readonly Mutant[] = [
     replace: 'return next === CLOSED ? EMPTY : (next ?? EMPTY)',
     caughtBy: 'any value can be a message, including undefined and null',
   },
+  {
+    name: 'counts as idle while it yields to other actors',
+    file: actor,
+    find: '    }\n    void NOW.then(() => this.#handleAll())',
+    replace: '    }\n    this.#rest()\n    void NOW.then(() => this.wake())',
+    caughtBy: 'an actor that yields is not idle until its mailbox is empty',
+  },
+  {
+    name: 'reports the errors of handlers, but not those of system messages',
+    file: actor,
+    find: '(error) => this.#work.fail(error))',
+    replace: '(error) => (next instanceof SystemMessage ? undefined : this.#work.fail(error)))',
+    caughtBy: 'the actor continues after a system message that rejects',
+  },
+  {
+    name: 'does not report an error that a handler throws synchronously',
+    file: actor,
+    find: '      this.#work.fail(error)\n      return undefined',
+    replace: '      return undefined',
+    caughtBy: 'the actor continues after a handler that throws',
+  },
 ]

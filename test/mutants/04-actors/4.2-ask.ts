@@ -68,4 +68,15 @@ export const mutants: readonly Mutant[] = [
       deadlines.begin(reply)`,
     caughtBy: 'accepts a reply that arrives before `tell` returns',
   },
+  {
+    name: 'starts the timeout only once the mailbox has room for the request',
+    file,
+    find: '      to.tell(question(reply))\n',
+    replace: `      const room = to.tell(question(reply))
+      if (room === undefined) return
+      deadlines.end(reply)
+      void room.then(() => deadlines.begin(reply))
+`,
+    caughtBy: 'that waits for room in a full mailbox also rejects at its deadline',
+  },
 ]

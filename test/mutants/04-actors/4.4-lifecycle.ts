@@ -101,4 +101,37 @@ export const mutants: readonly Mutant[] = [
     replace: 'of [...this.#watchers]) onEnd()',
     caughtBy: 'is not notified if an earlier watcher cancels it',
   },
+  {
+    name: 'lets a second stop postpone the deadline',
+    file,
+    find: `    const cancelTimer = this.#clock.schedule(withinMs, this.#giveUp)
+    this.#stopping ??= this.#end(Promise.all(children))
+    return this.#stopping.finally(cancelTimer)
+  }`,
+    replace: `    this.#cancelTimer?.()
+    this.#cancelTimer = this.#clock.schedule(withinMs, this.#giveUp)
+    this.#stopping ??= this.#end(Promise.all(children))
+    return this.#stopping.finally(this.#cancelTimer)
+  }
+
+  #cancelTimer: (() => void) | undefined`,
+    caughtBy: 'a second stop with a later deadline does not extend the wait',
+  },
+  {
+    name: 'waits for the stop hook beyond the deadline',
+    file,
+    find: 'this.#orGiveUp(this.#actor.end())',
+    replace: 'this.#actor.end()',
+    caughtBy: 'ends the wait for a stop hook that hangs',
+  },
+  {
+    name: 'stops each child only when the previous one has stopped',
+    file,
+    find: 'Array.from(this.#actor.children, (child) => child.stop(withinMs))',
+    replace: `[] as Promise<void>[]
+    for (const child of this.#actor.children) {
+      children.push(children.at(-1)?.then(() => child.stop(withinMs)) ?? child.stop(withinMs))
+    }`,
+    caughtBy: 'hanging children are abandoned before their parent',
+  },
 ]

@@ -95,4 +95,30 @@ export const mutants: readonly Mutant[] = [
     replace: '      if',
     caughtBy: 'when the actor has stopped, all pending messages are lost and none is sent',
   },
+  {
+    name: 'forgets the failed messages if the actor stops during the delay before their resend',
+    file: deliveries,
+    find: '      else if (left.length > 0) await sleep(this.#clock, AGAIN_MS)\n',
+    replace: `      else if (left.length > 0) {
+        this.#waiting.splice(0, left.length)
+        await sleep(this.#clock, AGAIN_MS)
+        if (!this.#isOver) this.#waiting.unshift(...left)
+      }
+`,
+    caughtBy: 'when the actor has stopped, all pending messages are lost and none is sent',
+  },
+  {
+    name: 'does not record the sequence number of a message that waits for room',
+    file: link,
+    find: '    this.#lastSerial = serial\n',
+    replace: '    if (room === undefined) this.#lastSerial = serial\n',
+    caughtBy: 'drops a duplicate of a message that still waits for room in the mailbox',
+  },
+  {
+    name: 'acknowledges a message while it still waits for room',
+    file: link,
+    find: '    return room\n',
+    replace: '    return void room\n',
+    caughtBy: 'makes the sender wait while the mailbox is full',
+  },
 ]
