@@ -112,6 +112,19 @@ describe("when a server installs its leader's snapshot", () => {
     const rule =
       'a log that has a different term at the snapshot’s last index has diverged, and must be discarded entirely'
     expect(logOf(a), rule).toBe('after 3 of term 2: nothing')
+    expect(
+      a.state.durableIndex,
+      'discarded entries must no longer count as durable, so state.durableIndex must be 0: use forgetLog',
+    ).toBe(0)
+  })
+
+  test("a log that was compacted before is compared at the snapshot's local index", () => {
+    const rule =
+      'the snapshot’s index is cluster-wide, so its last entry has the local index start.index - state.start.index. The later entries must be kept exactly if the term there matches'
+    const matching = installs(follower({ snapshot: [2, 1], log: [1, 2, 2, 3] }, 2), 4, 2)
+    expect(logOf(matching), rule).toBe('after 4 of term 2: 2 3')
+    const diverged = installs(follower({ snapshot: [2, 1], log: [1, 1, 1, 1] }, 2), 4, 2)
+    expect(logOf(diverged), rule).toBe('after 4 of term 2: nothing')
   })
 
   test('the snapshot is acknowledged to the leader once the new log is on disk', () => {

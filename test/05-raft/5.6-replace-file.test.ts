@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { draftOf, replaceFile } from '#raft/replace-file'
 import { SimulatedDisk } from '#raft/simulated/disk'
+import { showOnFailure } from '../harness/input.ts'
 import { CrashingDisk, everyChoice } from './fixtures/wal-history.ts'
 
 const encoded = (text: string) => new TextEncoder().encode(text)
@@ -84,5 +85,32 @@ test('a draft left by an earlier crash neither blocks the write nor ends up in t
       [OLD, NEW],
       `the bytes must be written to an empty draft and synced before the draft is renamed (${when}, and the file contains "${text}")`,
     ).toContain(text)
+  }
+})
+
+test('if a disk operation fails, the file stays complete, and replaceFile resolves only if the new one is durable', async () => {
+  for (const files of [{ state: OLD }, { state: OLD, [draftOf('state')]: 'a draft' }]) {
+    const whole = new CrashingDisk(diskWith(files).open())
+    await replaceFile(whole, 'state', encoded(NEW))
+    for (const [failing, operation] of whole.operations.entries()) {
+      await everyChoice(async (choose) => {
+        const disk = diskWith(files)
+        let operations = 0
+        const failsOnce = async (): Promise<void> => {
+          if (operations++ === failing) throw new Error(`EIO: the disk failed to ${operation}`)
+        }
+        const [{ status }] = await Promise.allSettled([replaceFile(disk.open(failsOnce), 'state', encoded(NEW))])
+        disk.crash(choose)
+        if (status === 'rejected' && textOf(disk) === OLD) return
+        const result = status === 'fulfilled' ? 'resolves' : 'rejects'
+        showOnFailure(
+          () => `Input: the operation "${operation}" fails, replaceFile ${result}, and then the power fails`,
+        )
+        expect(
+          textOf(disk),
+          'replaceFile must await each disk operation, and stop if one fails: the file must stay complete, and be the new one if replaceFile resolved',
+        ).toBe(NEW)
+      })
+    }
   }
 })

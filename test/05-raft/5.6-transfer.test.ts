@@ -64,12 +64,12 @@ describe('a follower', () => {
     const b = await new SnapshotTransferFixture().receives('a', piece(7, 0, 'abc'))
     expect(
       b.takeSent(),
-      'the follower must keep one draft for the snapshot, and reply with its length after appending the chunk',
+      'the follower must keep one draft for the snapshot, and reply with its length once the chunk’s `append` has resolved',
     ).toEqual(['to a: has 3 of 7'])
     await b.receives('a', piece(7, 3, 'def'))
     expect(
       b.takeSent(),
-      'the follower must keep one draft for the snapshot, and reply with its length after appending the chunk',
+      'the follower must keep one draft for the snapshot, and reply with its length once the chunk’s `append` has resolved',
     ).toEqual(['to a: has 6 of 7'])
   })
 
@@ -120,6 +120,16 @@ describe('a follower', () => {
       'installed 7 of term 1 from a',
       'adopted',
     ])
+  })
+
+  test('installs nothing if the disk fails, and the server stops', async () => {
+    for (const failing of ['draft', 'append', 'finish'] as const) {
+      const b = await new SnapshotTransferFixture({ failing }).receives('a', piece(7, 0, 'abc', true))
+      expect(
+        b.events,
+        'each operation of the storage must be awaited, so that its error reaches `onFatal` and nothing is installed',
+      ).toEqual(['onFatal'])
+    }
   })
 
   test('can receive another snapshot after it has installed one', async () => {

@@ -124,6 +124,20 @@ describe('an acknowledgement', () => {
     ).toEqual(['request 7 at 3', 'request 8 at 3'])
   })
 
+  test('from a server without a vote does not count', () => {
+    const a = leader({ isOpen: true, snapshot: [5, 1] }, 8) // d lacks the snapshot, so it stays a learner
+    a.step({ kind: 'change', change: { kind: 'add', id: 'd', address: 'd' } }).settles()
+    requestRead(a, 7)
+    expect(
+      resultsOf(a.receives('d', confirmed(1))),
+      'only a majority of the voters may confirm a request, and d has joined as a learner, without a vote: use #confirmedRound',
+    ).toEqual([])
+    expect(
+      resultsOf(a.receives('b', confirmed(1))),
+      'a request must be confirmed, with its cluster-wide index, once a majority of the voters a, b and c has replied',
+    ).toEqual(['request 7 at 8'])
+  })
+
   test('from an earlier term of the same leader does not count', () => {
     const a = requestRead(leader(), 7)
     a.receives('b', { kind: 'requestVote', term: 3, lastIndex: 9, lastTerm: 2 }).settles()

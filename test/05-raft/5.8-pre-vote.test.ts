@@ -41,6 +41,21 @@ describe('a server whose election timeout expires', () => {
     ).toBe('candidate in term 4')
   })
 
+  test('as a candidate starts another election, again only after PreVote', () => {
+    const a = server().timesOut().settles()
+    a.receives('b', { kind: 'preVote', term: 3, granted: true }).settles()
+    a.timesOut().settles()
+    expect(
+      a.state.term,
+      'a candidate that times out must stay in its term until it has a new majority of pre-votes',
+    ).toBe(4)
+    a.receives('c', { kind: 'preVote', term: 4, granted: true })
+    expect(
+      a.roleAndTerm,
+      'an election must start once a majority has granted its pre-vote, even if the server was a candidate when it timed out',
+    ).toBe('candidate in term 5')
+  })
+
   test('starts an election immediately in a single-node cluster', () => {
     const a = server({ members: ['a'] })
       .timesOut()

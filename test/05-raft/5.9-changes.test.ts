@@ -3,7 +3,7 @@ import { type Configuration, configurationEntry, configurationOf } from '#raft/c
 import type { Entry } from '#raft/core/messages'
 import type { Progress } from '#raft/core/state'
 import { hasCaughtUp, mayChange, newestIn, nextConfiguration, towards } from '#raft/membership'
-import { show, showOnFailure } from '../harness/input.ts'
+import { expectFor, show, showOnFailure } from '../harness/input.ts'
 import { leaderWith } from './fixtures/leader-fixture.ts'
 
 const command: Entry = { term: 1, command: Uint8Array.of(1) }
@@ -109,6 +109,9 @@ describe('changing the voters', () => {
     ['removing one voter takes a single step', ['a', 'b'], []],
     ['adding two voters needs joint consensus', ['a', 'b', 'c', 'd', 'e'], ['a', 'b', 'c']],
     ['replacing one voter is two changes, and needs joint consensus', ['a', 'b', 'd'], ['a', 'b', 'c']],
+    ['removing two voters needs joint consensus', ['a'], ['a', 'b', 'c']],
+    ['replacing one voter with two needs joint consensus', ['a', 'b', 'd', 'e'], ['a', 'b', 'c']],
+    ['replacing two voters with one needs joint consensus', ['a', 'd'], ['a', 'b', 'c']],
   ])('%s', (_, voters, formerVoters) => {
     const next = towards(now, voters)
     const rule =
@@ -200,8 +203,22 @@ describe('once a change is committed, the leader', () => {
     raft.state.heardAtMs.set('c', 0)
     expect(
       nextConfiguration(raft, role)?.voters,
-      'the leader must promote the first learner that has caught up, and skip those that have not (x has never replied)',
+      'the leader must promote a learner that has caught up, and skip those that have not (x has never replied)',
     ).toEqual(['a', 'b', 'c'])
+  })
+
+  test('does not promote two learners in a single step', () => {
+    const { raft, role } = leader(3, 3, { voters: ['a'], learners: ['b', 'c'] })
+    for (const id of ['b', 'c']) raft.state.heardAtMs.set(id, 0)
+    const { voters = [], formerVoters = [] } = nextConfiguration(raft, role) ?? {}
+    const input = `both learners have caught up, and the result has the voters ${show(voters)}`
+    expectFor(voters.length, input, 'the leader must promote a learner that has caught up').toBeGreaterThan(1)
+    if (voters.length === 2) return
+    expectFor(
+      formerVoters,
+      input,
+      'the leader must promote one learner at a time, because adding two voters at once needs joint consensus, with the old voters in formerVoters',
+    ).toEqual(['a'])
   })
 
   test('does nothing if no step remains', () => {

@@ -25,6 +25,7 @@ describe('the value that a majority has reached', () => {
     ["of one server is that server's value", { a: 4 }, 'a', 4],
     ['of three servers is what two have', { a: 5, b: 3, c: 1 }, 'abc', 3],
     ['of four servers is what three have', { a: 7, b: 7, c: 2, d: 1 }, 'abcd', 2],
+    ['compares the values as numbers, not as strings', { a: 10, b: 9, c: 0 }, 'abc', 9],
     ['ignores non-voters', { a: 1, b: 2, c: 3, x: 9, y: 9 }, 'abc', 2],
   ] as const)('%s', (_, reached, voters, expected) => {
     const rule = `the servers have ${format(reached)}, and the voters are ${[...voters].join(', ')}, so a majority has ${expected}`
@@ -39,6 +40,7 @@ describe('during joint consensus', () => {
   test.each([
     ['the new voters may be behind', { a: 9, b: 9, c: 9, d: 2, e: 1, f: 0 }, 'def', 'abc', 1],
     ['the former voters may be behind', { a: 3, b: 2, c: 1, d: 9, e: 9, f: 9 }, 'def', 'abc', 2],
+    ['each compares numbers, not strings', { a: 10, b: 9, c: 0, d: 100, e: 20, f: 0 }, 'def', 'abc', 9],
     ['a server in both groups counts in each', { a: 5, b: 5, c: 0, d: 0 }, 'abd', 'abc', 5],
   ] as const)('both majorities are needed: %s', (_, reached, voters, former, expected) => {
     const groups = `the voters are ${[...voters].join(', ')}, and the former voters are ${[...former].join(', ')}`

@@ -81,4 +81,13 @@ export const mutants: readonly Mutant[] = [
     replace: 'Math.round((promiseMs * (1 - driftMax)) / (1 + driftMax))',
     caughtBy: 'is not extended by rounding',
   },
+  {
+    name: 'counts the replies of learners toward the majority',
+    file: `${folder}/core/read-index.ts`,
+    find: '    const confirmed = this.#confirmedRound(raft)\n',
+    replace: `    const rounds = [this.#round, ...this.#answered.values()].sort((one, other) => other - one)
+    const confirmed = Math.max(this.#confirmedRound(raft), rounds[Math.floor(raft.state.members.length / 2)] ?? 0)
+`,
+    caughtBy: 'from a server without a vote does not count',
+  },
 ]

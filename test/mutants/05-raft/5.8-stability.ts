@@ -68,4 +68,12 @@ export const mutants: readonly Mutant[] = [
     replace: 'progress.matchIndex !== raft.lastIndex',
     caughtBy: 'does not send TimeoutNow to a target that lacks compacted entries',
   },
+  {
+    name: 'stays a candidate after its election times out, and so ignores its pre-votes',
+    file,
+    find: "  state.role = { kind: 'follower',",
+    replace: `  if (state.role.kind === 'candidate') state.role.electionDueMs = raft.drawElectionDueMs()
+  else state.role = { kind: 'follower',`,
+    caughtBy: 'as a candidate starts another election, again only after PreVote',
+  },
 ]

@@ -74,4 +74,26 @@ export const mutants: readonly Mutant[] = [
     replace: 'isOne ? now.learners.filter((id) => !voters.includes(id)) : now.learners',
     caughtBy: 'a learner that is promoted through joint consensus',
   },
+  {
+    name: "sorts the servers' values as strings",
+    file: `${folder}/quorum.ts`,
+    find: 'const now = reachedByHalf(voters, reached)',
+    replace: 'const now = voters.map(reached).toSorted().at(-quorumOf({ members: voters })) ?? -Infinity',
+    caughtBy: 'compares the values as numbers, not as strings',
+  },
+  {
+    name: 'skips joint consensus whenever the number of voters changes by one',
+    file: `${folder}/membership.ts`,
+    find: 'coming.length + going.length <= 1',
+    replace: 'Math.abs(coming.length - going.length) === 1',
+    caughtBy: 'replacing one voter with two needs joint consensus',
+  },
+  {
+    name: 'promotes all learners that have caught up in a single step',
+    file: `${folder}/membership.ts`,
+    find: '  return ready === undefined ? undefined : towards(configuration, [...configuration.voters, ready])',
+    replace: `  const voters = [...configuration.voters, ...configuration.learners.filter((id) => hasCaughtUp(raft, role, id))]
+  return ready === undefined ? undefined : { ...towards(configuration, voters), formerVoters: [] }`,
+    caughtBy: 'does not promote two learners in a single step',
+  },
 ]
