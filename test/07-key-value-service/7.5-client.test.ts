@@ -219,7 +219,7 @@ function outcomeAround(first: Ending, ofOtherCall: Ending): Promise<string> {
   const call = rememberingAttempts(threeTimes)(async ({ path }) => {
     if (path === other.path) return endAttempt(ofOtherCall)
     attempts += 1
-    if (attempts === 2) await settled(call(other, context))
+    if (attempts === 2) await settled(call(other, { ...context }))
     return endAttempt(attempts === 1 ? first : 'certain')
   })
   return describeOutcome(call(request, context))
