@@ -55,7 +55,7 @@ describe('messages on a stream', () => {
     const payload = new Uint8Array(1_000_000).fill(7)
     showOnFailure(() => 'Input: a payload of 1,000,000 bytes, whose frame arrives in two chunks')
     const rule =
-      'a large payload must be framed and decoded too: spreading its bytes into a call exceeds the argument limit'
+      'a large payload must be framed and decoded too. Note that spreading its bytes into a call exceeds the argument limit'
     const frame = returned(() => encodeFrame(payload), rule)
     const frames = new Frames({ frameBytesMax: payload.length })
     const arrived = [...cutInto(frame, [600_000])].flatMap((chunk) => returned(() => frames.push(chunk), rule))
