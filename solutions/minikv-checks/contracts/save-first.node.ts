@@ -28,6 +28,14 @@ const BATCHES: readonly Names[] = [
   [['DEL'], ['INCR']],
   [['SETNX']],
 ]
+/** All commands of these have the same key, and replaying the log needs each of their writes. */
+const ONE_KEY_BATCHES: readonly Names[] = [
+  [['INCR'], ['INCR']],
+  [
+    ['SET', 'GET'],
+    ['INCR', 'GET'],
+  ],
+]
 const LARGE_BATCH: Names = Array(150).fill(['SET'])
 
 const writeAhead = contractsOf<typeof WriteAhead>('write-ahead.ts')
@@ -61,9 +69,10 @@ async function handle(
   disk: Disk,
 ): Promise<Handled> {
   const fails = disk === 'rejects'
+  const hasOneKey = ONE_KEY_BATCHES.includes(names)
   let count = 0
   const requests = names.map((each) => {
-    const commands = each.map((name): Command => ({ name, key: `k${++count}`, value: '1' }))
+    const commands = each.map((name): Command => ({ name, key: hasOneKey ? 'k' : `k${++count}`, value: '1' }))
     const responses: Reply[][] = []
     const respond = (replies: Reply[]) => {
       probe.note(`respond(${showReplies(replies)})`)
@@ -115,7 +124,7 @@ async function handle(
 /** The checks of a single server's batch, and of a Raft node's turn. */
 export const SAVE_FIRST_CONTRACTS: readonly Contract[] = [
   writeAhead('2a.1', async (probe, module, { answers, logsFirst, oneAppend }) => {
-    for (const names of [...BATCHES, LARGE_BATCH]) {
+    for (const names of [...BATCHES, ...ONE_KEY_BATCHES, LARGE_BATCH]) {
       const { requests, appends, applied } = await handle(probe, module, names, logsFirst, 'takes 5 ms')
       const all = requests.flatMap(({ commands }) => commands)
       answers(

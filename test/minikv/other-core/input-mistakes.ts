@@ -7,6 +7,12 @@ const SUPERVISOR_LOOP = 'for (;;) {'
 /** Each needs another form of its input: zeros, a further failure, another command, or a look at another moment. */
 export const INPUT_MISTAKES: readonly RareMistake[] = [
   {
+    checkpoint: '2a.1',
+    file: 'write-ahead.ts',
+    clause: 'logsFirst',
+    edit: ['append(writes)', 'append(writes.filter((c, i) => i === writes.findLastIndex(({ key }) => key === c.key)))'],
+  },
+  {
     checkpoint: '2a.2',
     file: 'record.ts',
     clause: 'noticesDamage',
