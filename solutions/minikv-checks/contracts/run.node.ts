@@ -16,7 +16,7 @@ import type { Failure } from '#minikv-checks/report'
 import { hasReached } from '#minikv-checks/step-order'
 import type { Clause } from '#minikv-checks/tasks/task'
 
-/** In simulated time. The longest check takes about a third of it. */
+/** In simulated time. The longest check, that of the supervisor, takes about four fifths of it. */
 const DURATION_MS_MAX = 400_000
 
 /** The part of an observation that the probe doesn't have. */
