@@ -54,7 +54,8 @@ export function adoptTimeout(process: HostProcess, timeout: Timeout): void {
   // Each callback keeps the context of other `AsyncLocalStorage` instances, such as a request's trace.
   const context = new AsyncResource('SimulatedTimeout')
   const fire = () => {
-    if (!timeout._onTimeout) return
+    // Node reuses a socket's cleared timer, which is then adopted again, with a schedule of its own.
+    if (!timeout._onTimeout || timeout.refresh !== start) return
     if (timeout._repeat !== null) start()
     context.runInAsyncScope(timeout._onTimeout, timeout, ...(timeout._timerArgs ?? []))
   }

@@ -235,6 +235,19 @@ describe('a socket', { timeout: 60_000 }, () => {
     expect(atMs).toBeCloseTo(1_610, -2)
   })
 
+  test('times out only after the timeout that was set last', async () => {
+    const atMs = await inClient(
+      async (sim) => {
+        const socket = net.connect(7, 'peer').setTimeout(1_000).resume()
+        await timers.setTimeout(600)
+        await once(socket.setTimeout(2_000), 'timeout')
+        return sim.nowMs
+      },
+      serving(() => {}),
+    )
+    expect(atMs).toBeCloseTo(2_600, -2)
+  })
+
   test("fails with Node's error codes", async () => {
     const codes = await inClient(
       async (sim) => {
