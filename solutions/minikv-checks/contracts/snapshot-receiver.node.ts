@@ -138,7 +138,7 @@ function checkNeedlessPieces(probe: Probe, module: typeof Receiver, needless: De
     const reply = accept(log, piece)
     needless(
       isConfirmation(reply, piece[0]) && log.installed === undefined,
-      `${expectConfirmation(piece[0])} at once, without installing, because the log already has entry ${piece[0]}${earlier.length > 0 ? ', which arrived in an append after the first call' : ''}${start > 0 ? `. The commit index, ${start}, shows that, although termAt returns 0 for a compacted entry` : ''}`,
+      `${expectConfirmation(piece[0])} at once, without installing, because the log already has entry ${piece[0]}${earlier.length > 0 ? ', although it lacked that entry before the first call' : ''}${start > 0 ? `. The commit index, ${start}, shows that, although termAt returns 0 for a compacted entry` : ''}`,
     )
   }
   for (const terms of [[], LEADER]) {
