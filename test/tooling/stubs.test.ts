@@ -176,6 +176,14 @@ describe('npm run reset', () => {
     expect([clone.read(channel.mine), clone.read(backup)]).toEqual(['// mine', '// from the other reset'])
   })
 
+  test('chooses another name for its backup if a dangling symlink has the first', () => {
+    using clone = new TemporaryClone({ without: ['docs', 'test'] })
+    clone.write(channel.mine, '// mine')
+    symlinkSync(join(clone.root, 'deleted.ts'), join(clone.root, `${channel.mine}.mine-backup`))
+    resetExercise(clone.root, exercise)
+    expect(clone.read(`${channel.mine}.mine-backup-2`)).toBe('// mine')
+  })
+
   test('keeps a symlink, and resets its target', () => {
     using clone = new TemporaryClone({ without: ['docs', 'test'] })
     const path = join(clone.root, channel.mine)

@@ -15,7 +15,8 @@ export function latestBackupOf(root: string, file: string): string | undefined {
 
 /** Returns an unused backup path next to `file`: `channel.ts.mine-backup`, `channel.ts.mine-backup-2`, … */
 export function backupFor(root: string, file: string): string {
+  const isTaken = (path: string) => lstatSync(join(root, path), { throwIfNoEntry: false }) !== undefined
   let backup = `${file}.mine-backup`
-  for (let n = 2; existsSync(join(root, backup)); n++) backup = `${file}.mine-backup-${n}`
+  for (let n = 2; isTaken(backup); n++) backup = `${file}.mine-backup-${n}`
   return backup
 }
