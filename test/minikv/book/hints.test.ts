@@ -138,16 +138,27 @@ describe('a reader who writes the core', () => {
     expect(titles(hintAt(root, '5a.7'))).toEqual(bothOf('5a.7, election.ts'))
   })
 
-  test('sees in the title that the task is only a guess', async () => {
-    const root = withPages(await readerAt('5b.4'))
-    change(root, 'election.ts')
-    const { checks, ...report } = failureOf('5b.4', { checkpoint: '5a.7', file: 'election.ts' })
+  function recordGuess(root: string, task: { checkpoint: string; file: string }) {
+    const { checks, ...report } = failureOf('5b.4', task)
     const guessed = checks.map((check) => ({
       ...check,
       failure: { text: 'wrong', ...check.failure, isGuess: true as const },
     }))
     record(root, { ...report, checks: guessed }, fingerprintOfMine(root))
+  }
+
+  test('sees in the title that the task is only a guess', async () => {
+    const root = withPages(await readerAt('5b.4'))
+    change(root, 'election.ts')
+    recordGuess(root, { checkpoint: '5a.7', file: 'election.ts' })
     expect(hint(root)).toMatch(/^Hint 1 for task 5a\.7, election\.ts \(our guess\): [\s\S]*solve election\.ts$/)
+  })
+
+  test('sees that too after naming their checkpoint, if the guess chooses among its tasks', async () => {
+    const root = withPages(await readerAt('5b.4'))
+    change(root, 'indexes.ts')
+    recordGuess(root, { checkpoint: '5b.4', file: 'indexes.ts' })
+    expect(hintAt(root, '5b.4')).toMatch(/^Hint 1 for task 5b\.4, indexes\.ts \(our guess\): /)
   })
 
   test('is not advised to solve a file that has our code', async () => {
