@@ -266,6 +266,17 @@ test('the load says that no majority is left if one of three nodes is down and a
     .toMatch(/^No majority is left, .* can't be read back/)
 })
 
+test('the load no longer says that it reads writes back once its five minutes are over', async () => {
+  const { page } = await dashboard.open()
+  await page.goto(dashboard.site.address)
+  await page.getByRole('button', { name: 'Start load' }).click()
+  await page.getByRole('button', { name: 'Stop load' }).click()
+  const advice = () => page.locator('#load .next').innerText()
+  await expect.poll(advice).toContain('read back repeatedly')
+  await page.clock.setSystemTime(Date.now() + 301_000)
+  await expect.poll(advice).toBe('Start the load again to write new keys.')
+})
+
 test('the button beside the load kills the leader', { tags: 'exhaustive' }, async () => {
   const { address, close } = await startNodes(['a', 'b', 'c'], new Map())
   onTestFinished(close)

@@ -150,6 +150,7 @@ function suggestNextStep(cluster, load, target) {
     const which = target === undefined ? 'a node' : target.leads ? `the leader, ${target.id},` : target.id
     return [`Write small keys, and read them back. Then kill ${which} and see whether any is lost.`]
   }
+  if (!load.isActive) return ['Start the load again to write new keys.']
   const noMajority = `No majority is left${shards === undefined ? '' : ' in at least one shard'}`
   if (!load.isWriting && !hasMajority) return [`${noMajority}, so the confirmed writes can't be read back.`]
   if (!load.isWriting) return ['Confirmed writes are read back repeatedly through each node.']
