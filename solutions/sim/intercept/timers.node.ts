@@ -34,6 +34,9 @@ const REAL_TIME_CALLBACK = 'bound checkConnections'
 /** The key of Node's mark on a timer that was converted to a number. */
 const HAS_NUMBER = symbolOfTimers('kHasPrimitive')
 
+/** Node reuses a socket's cleared timer, which is then adopted again. Only the latest adoption may fire it. */
+const latestStarts = new WeakMap<Timeout, () => Timeout>()
+
 function symbolOfTimers(name: string): symbol | undefined {
   const sample = setTimeout(() => {}, 0)
   clearTimeout(sample)
@@ -54,11 +57,11 @@ export function adoptTimeout(process: HostProcess, timeout: Timeout): void {
   // Each callback keeps the context of other `AsyncLocalStorage` instances, such as a request's trace.
   const context = new AsyncResource('SimulatedTimeout')
   const fire = () => {
-    // Node reuses a socket's cleared timer, which is then adopted again, with a schedule of its own.
-    if (!timeout._onTimeout || timeout.refresh !== start) return
+    if (!timeout._onTimeout || latestStarts.get(timeout) !== start) return
     if (timeout._repeat !== null) start()
     context.runInAsyncScope(timeout._onTimeout, timeout, ...(timeout._timerArgs ?? []))
   }
+  latestStarts.set(timeout, start)
   if (name !== REAL_TIME_CALLBACK) start()
   timeout.refresh = start
   // Node lists the timer only after the hook returns.

@@ -103,6 +103,17 @@ describe('time', { timeout: 60_000 }, () => {
     expect(fired).toEqual(['immediate 0', 'interval 12', 'interval 24', 'refreshed 30'])
   })
 
+  test('a timer fires although the application has wrapped its refresh method', async () => {
+    const hasFired = await inClient(async () => {
+      let isDue = false
+      const timer = setTimeout(() => (isDue = true), 20)
+      timer.refresh = timer.refresh.bind(timer)
+      await timers.setTimeout(30)
+      return isDue
+    })
+    expect(hasFired).toBe(true)
+  })
+
   test("a timer keeps the application's own async context", async () => {
     const storage = new AsyncLocalStorage<string>()
     const read = () => new Promise((resolve) => setTimeout(() => resolve(storage.getStore()), 5))
