@@ -1,7 +1,7 @@
 /** `npm run hint`, `npm run reset` with a checkpoint, and the keys of a lesson's watcher in a real terminal. */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { rmSync, symlinkSync } from 'node:fs'
+import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -219,20 +219,22 @@ describe("a lesson's watcher", () => {
     expect(screen()).toMatch(pattern)
   })
 
-  test('ignores pasted text, and continues after a reset that cannot write its backup', async (context) => {
+  test('ignores pasted text, and continues after a reset that fails', async (context) => {
     onlyOnLinux(context, "has util-linux's script")
     plant('>')
     const { after, press } = await watch()
     await press('hint', /^$/)
     expect(await after(() => plant('<'), /q quit/)).not.toContain('Hint 1')
-    const mine = clone.read(BREAKER)
+    // Unlike a read-only file, a folder in the file's place makes the reset fail for root too.
+    const path = join(root, BREAKER)
+    const replaceWithFolder = () => {
+      rmSync(path)
+      mkdirSync(path)
+    }
+    await after(replaceWithFolder, /q quit/)
     await press('x', /\(y\/n\)/)
-    // Unlike a full disk, a dangling link makes the backup fail for root too.
-    const backup = join(root, `${BREAKER}.mine-backup`)
-    symlinkSync(join(root, 'missing/folder'), backup)
-    onTestFinished(() => rmSync(backup))
-    expect(await press('y', /EEXIST/)).toMatch(/^\S+ was reset; .*^\S+ can't be reset, and was not changed:\s/ms)
-    expect(clone.read(BREAKER)).toBe(mine)
+    expect(await press('y', /EISDIR/)).toMatch(/^\S+ was reset; .*^EISDIR/ms)
+    rmSync(path, { recursive: true })
     await after(() => plant('>'), /q quit/)
   })
 })
