@@ -102,11 +102,6 @@ describe("a mistake in Raft's rules that only some inputs show", { timeout: 120_
   test.for(RAFT_MISTAKES)('breaks $clause at $checkpoint', async ({ checkpoint, position, file, clause, edit }) => {
     expect((await checkAlone(checkpoint, file, planted(file, edit), position))?.violation?.clause).toBe(clause)
   })
-
-  test('is no mistake if reads are answered as soon as all earlier terms are committed', async () => {
-    const edit: Edit = ['log.termAt(log.commitIndex) <', '(log.termAt(log.commitIndex + 1) || log.term) <']
-    expect(await checkAlone('7c.1', 'read-queue.ts', planted('read-queue.ts', edit))).toBeUndefined()
-  })
 })
 
 describe('a harmless choice passes', { timeout: 120_000 }, () => {

@@ -30,5 +30,11 @@ export const HARMLESS_CHOICES: readonly Choice[] = [
     'deduplication.ts',
     ['session.applied = new', 'if (session.applied.size > 10000) session.applied = new'],
   ],
+  [
+    '7c.1',
+    'answering reads as soon as all earlier terms are committed',
+    'read-queue.ts',
+    ['log.termAt(log.commitIndex) <', '(log.termAt(log.commitIndex + 1) || log.term) <'],
+  ],
   ['7c.2', 'NOTDONE for a read that has left', 'retry.ts', ['used.size ?', 'writes && used.size ?']],
 ]
