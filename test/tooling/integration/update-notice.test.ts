@@ -38,9 +38,9 @@ const READERS: Readonly<Record<string, (stub: string, solution: string) => strin
   '1.1': (stub, solution) => solve(stub, solution, 1),
   '3.1': (stub, solution) => solve(stub, solution, Infinity),
   '6.1': (stub, solution) => withTabs(solve(stub, solution, Infinity)).replaceAll('\n', '\r\n'),
-  '7.3': (stub, solution) => solve(stub, solution, 1).replace(/^.*/, '// My own first line.'),
+  '7.2': (stub, solution) => solve(stub, solution, 1).replace(/^.*/, '// My own first line.'),
 }
-const BEGUN = ['1.1', '3.1', '6.1', '7.3']
+const BEGUN = ['1.1', '3.1', '6.1', '7.2']
 
 function modulesOf(book: string): readonly (ExerciseModule & { readonly number: string })[] {
   const exercises = readBook(book).flatMap((chapter) => chapter.exercises)
