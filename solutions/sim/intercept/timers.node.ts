@@ -34,8 +34,8 @@ const REAL_TIME_CALLBACK = 'bound checkConnections'
 /** The key of Node's mark on a timer that was converted to a number. */
 const HAS_NUMBER = symbolOfTimers('kHasPrimitive')
 
-/** Node reuses a socket's cleared timer, which is then adopted again. Only the latest adoption may fire it. */
-const latestStarts = new WeakMap<Timeout, () => Timeout>()
+/** The key that marks a timer's latest adoption, which alone may fire it. Node reuses a socket's cleared timer. */
+const LATEST_START = Symbol('latestStart')
 
 function symbolOfTimers(name: string): symbol | undefined {
   const sample = setTimeout(() => {}, 0)
@@ -57,11 +57,11 @@ export function adoptTimeout(process: HostProcess, timeout: Timeout): void {
   // Each callback keeps the context of other `AsyncLocalStorage` instances, such as a request's trace.
   const context = new AsyncResource('SimulatedTimeout')
   const fire = () => {
-    if (!timeout._onTimeout || latestStarts.get(timeout) !== start) return
+    if (!timeout._onTimeout || Reflect.get(timeout, LATEST_START) !== start) return
     if (timeout._repeat !== null) start()
     context.runInAsyncScope(timeout._onTimeout, timeout, ...(timeout._timerArgs ?? []))
   }
-  latestStarts.set(timeout, start)
+  Reflect.set(timeout, LATEST_START, start)
   if (name !== REAL_TIME_CALLBACK) start()
   timeout.refresh = start
   // Node lists the timer only after the hook returns.
